@@ -19,6 +19,7 @@
 //! | `files` | Saves, resumes and watches files. |
 //! | `lesson_menu` | Offers to resume the course, or to begin any lesson. |
 //! | `preset_index` | Has the groups, the search words and the previews of the built-in presets. |
+//! | `phrases`, `vocabulary` | Read everyday words, which are data in `phrases.yaml`. |
 //! | `word_search` | Finds the entries of help and of the lists that have the typed words. |
 //!
 //! `game`, `linear` and `notes` are the other front ends. None of them imports another.
@@ -38,6 +39,7 @@ pub(crate) mod preset_index;
 mod settings;
 pub mod state;
 pub(crate) mod views;
+mod vocabulary;
 pub(crate) mod word_search;
 
 #[cfg(test)]

@@ -9,7 +9,7 @@
 //! explanation  the panels of `e` and Enter        settings   the settings panel
 //! links        the picked link                    exercise   practice and homework
 //! search       help, palette and presets          panel_pause  the clock behind a panel
-//! typed_line   what the line of a search means    wish       an everyday phrase as an entry
+//! typed_line   what a typed line means            wish       an everyday phrase as an entry
 //! ```
 
 mod cluster;
@@ -31,6 +31,8 @@ mod wish;
 
 use laggard_live::Snapshot;
 use laggard_sim::action::KeyOperation;
+
+pub(crate) use typed_line::LineMeaning;
 
 use super::{
     keys::Action,

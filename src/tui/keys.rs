@@ -40,6 +40,11 @@ pub fn entry(action: Action) -> Option<&'static ActionEntry> {
     TABLE.iter().find(|entry| entry.action.is_kind_of(action))
 }
 
+/// Returns the command name of an action.
+pub(crate) fn name_of(action: Action) -> &'static str {
+    entry(action).map_or("", |entry| entry.name)
+}
+
 /// Returns the action with this command name.
 pub fn named(name: &str) -> Option<Action> {
     TABLE

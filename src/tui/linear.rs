@@ -8,8 +8,8 @@
 //! > status                     At 3s: CONVERGED on color: 1 value over 3 replicas, 0 in flight.
 //! ```
 //!
-//! A line is either a command from the module `commands`, or an action of the key table.
-//! [`Ui`](super::state::Ui) handles an action as it does on the screen.
+//! A line is a command from the module `commands`, an action of the key table, or a phrase that
+//! means what it means after `:`. [`Ui`](super::state::Ui) handles the last two as on the screen.
 
 mod cache;
 mod commands;
@@ -22,14 +22,14 @@ mod state;
 
 use std::{ops::ControlFlow, path::Path};
 
-use laggard_live::{LaboratoryRequest, Snapshot, sentences::Headline};
-use laggard_preset::problem::quoted;
+use laggard_live::{Snapshot, sentences::Headline};
 use laggard_sim::NodeId;
 use laggard_support::text::pluralize;
 
 use super::{
+    act::LineMeaning,
     keys::{self, Action},
-    state::{Effect, Overlay, SidePanel, StatusLine},
+    state::{Effect, ListEntry, ListKind, Overlay, Selection, SidePanel, StatusLine, search},
 };
 use crate::course::lessons::opening_story;
 pub(crate) use cache::cache_steps;
@@ -97,6 +97,7 @@ impl Repl {
             return ControlFlow::Continue(());
         }
         let snapshot = self.snapshot();
+        let index = self.index.take();
         match ReplCommand::parse(line, self.ui.layer(), &snapshot) {
             ReplCommand::Quit | ReplCommand::Act(Action::Quit, _) => return ControlFlow::Break(()),
             ReplCommand::Status => self.print_status(&snapshot, say),
@@ -104,7 +105,7 @@ impl Repl {
             ReplCommand::Search(text) => {
                 self.ui.selection.on_snapshot(&snapshot);
                 let index = self.ui.search_index(&snapshot).into_entries();
-                commands::print_results(&index, text, say);
+                commands::print_results(&index, &search(&index, text), say);
             }
             ReplCommand::Settings => {
                 self.ui.selection.on_snapshot(&snapshot);
@@ -112,11 +113,10 @@ impl Repl {
                 state::print_session(&self.ui, &snapshot, say);
             }
             ReplCommand::Verdicts(words) => self.choose_verdict(words, &snapshot, say),
-            ReplCommand::Wait(span) => self.handle_request(LaboratoryRequest::Wait(span), say),
-            ReplCommand::RunUntil(condition) => self.run_until(condition, &snapshot, say),
-            ReplCommand::Set(setting) => {
-                self.ui.selection.on_snapshot(&snapshot);
-                self.change_setting(setting, &snapshot, say);
+            ReplCommand::Phrase(text) => {
+                if self.run_phrase(&text, index, &snapshot, say).is_break() {
+                    return ControlFlow::Break(());
+                }
             }
             ReplCommand::Pick(node) => {
                 self.pick(node, &snapshot);
@@ -185,26 +185,94 @@ impl Repl {
         if let Some(why) = commands::why_unavailable(action, self.ui.layer()) {
             return say(&why.to_string());
         }
-        let action = match action {
-            Action::Write if !arguments.is_empty() => Action::WriteTyped,
-            Action::Read if !arguments.is_empty() => Action::ReadTyped,
-            action => action,
-        };
-        let replica_before = self.ui.selection.replica;
-        let key_before = self.ui.selection.key(snapshot);
-
         self.ui.on_snapshot(snapshot);
-        let is_for_link = matches!(
-            action,
-            Action::PickLink | Action::CutLink | Action::CutOneWay
-        );
-        let effects = if is_for_link && !arguments.is_empty() {
-            self.act_on_link(action, arguments, snapshot, say)
-        } else {
-            let mut effects = self.ui.on_action(action, snapshot);
-            effects.extend(self.pass_arguments(action, arguments, snapshot, say));
-            effects
+        let before = self.ui.selection.clone();
+        let effects = self.ui.on_action(action, snapshot);
+        self.finish_action(action, arguments, effects, &before, snapshot, say);
+    }
+
+    /// Carries out a line as the screen would after `:`. There is no preview, so a line that is not
+    /// wholly understood only gets a list of candidates.
+    fn run_phrase(
+        &mut self,
+        text: &str,
+        old_index: Option<Vec<ListEntry>>,
+        snapshot: &Snapshot,
+        say: LineOutput<'_>,
+    ) -> ControlFlow<()> {
+        self.ui.on_snapshot(snapshot);
+        let (mut index, mut found) = (Vec::new(), Vec::new());
+        let meaning = self.ui.exact_meaning(text, snapshot).unwrap_or_else(|| {
+            index = old_index.unwrap_or_else(|| self.ui.search_index(snapshot).into_entries());
+            found = search(&index, text);
+            let first = found.first().map(|at| &index[*at]);
+            (self.ui).line_meaning(text, ListKind::Palette, &index, first, snapshot)
+        });
+        let entry = match meaning {
+            LineMeaning::Entry(entry) => entry,
+            _ if let Some(words) = text.strip_prefix("run until")
+                && !index.is_empty() =>
+            {
+                self.choose_condition(words.trim(), snapshot, say);
+                return ControlFlow::Continue(());
+            }
+            LineMeaning::FirstResult { is_certain: true } => index.swap_remove(found[0]),
+            LineMeaning::FirstResult { .. } | LineMeaning::Unknown(_) | LineMeaning::Refused(_) => {
+                say(&match &meaning {
+                    LineMeaning::Unknown(why) if found.is_empty() => {
+                        format!("{why} (help lists the commands)")
+                    }
+                    LineMeaning::Unknown(why) | LineMeaning::Refused(why) => why.to_string(),
+                    _ => {
+                        "That is not a whole command, so nothing was done. You may mean:".to_owned()
+                    }
+                });
+                if !found.is_empty() {
+                    commands::print_results(&index, &found, say);
+                }
+                self.index = (!index.is_empty()).then_some(index);
+                return ControlFlow::Continue(());
+            }
         };
+        if entry.choice.action() == Some(Action::Quit) {
+            return ControlFlow::Break(());
+        }
+        self.run_entry(entry, snapshot, say);
+        ControlFlow::Continue(())
+    }
+
+    /// Chooses `entry` as Enter does on the screen, unless it needs a screen or a clock.
+    fn run_entry(&mut self, entry: ListEntry, snapshot: &Snapshot, say: LineOutput<'_>) {
+        if let Some(why) = commands::why_entry_unavailable(&entry) {
+            return say(&why);
+        }
+        let action = entry.choice.action().unwrap_or(Action::Accept);
+        let before = self.ui.selection.clone();
+        let (text, mut is_silent) = (entry.text.clone(), true);
+        self.ui.open_list(ListKind::Palette, vec![entry]);
+        let effects = self.ui.on_action(Action::Accept, snapshot);
+        self.finish_action(action, "", effects, &before, snapshot, &mut |line| {
+            is_silent = false;
+            say(line);
+        });
+        // An operation that waits for other replicas has no event yet.
+        if is_silent {
+            say(&format!("Begun: {text}"));
+        }
+    }
+
+    /// Gives `arguments` to whatever `action` has opened, runs the effects, and prints the results.
+    fn finish_action(
+        &mut self,
+        action: Action,
+        arguments: &str,
+        mut effects: Vec<Effect>,
+        before: &Selection,
+        snapshot: &Snapshot,
+        say: LineOutput<'_>,
+    ) {
+        effects.extend(self.pass_arguments(action, arguments, snapshot, say));
+        let (replica_before, key_before) = (before.replica, before.key(snapshot));
         // Close any overlay once the typed line has been handled. Only a question stays open.
         if !self.is_asking() {
             self.ui.overlay = Overlay::None;
@@ -267,29 +335,6 @@ impl Repl {
         }
     }
 
-    /// Picks the link from the selected replica to the one called `end`, and applies `action` to it.
-    fn act_on_link(
-        &mut self,
-        action: Action,
-        end: &str,
-        snapshot: &Snapshot,
-        say: LineOutput<'_>,
-    ) -> Vec<Effect> {
-        self.ui.selection.link = None;
-        let to = match commands::replica_named(snapshot, end) {
-            Ok(to) => to,
-            Err(error) => {
-                say(&error.to_string());
-                return Vec::new();
-            }
-        };
-        match self.ui.pick_link(self.ui.selection.replica, to) {
-            Ok(effects) if action == Action::PickLink => effects,
-            Ok(_) => self.ui.on_action(action, snapshot),
-            Err(why) => self.ui.refuse_action(why),
-        }
-    }
-
     /// Enters `arguments` into the prompt or the list that `action` has opened.
     fn pass_arguments(
         &mut self,
@@ -298,7 +343,7 @@ impl Repl {
         snapshot: &Snapshot,
         say: LineOutput<'_>,
     ) -> Vec<Effect> {
-        let name = keys::entry(action).map_or("that", |entry| entry.name);
+        let name = keys::name_of(action);
         let mut effects = Vec::new();
         match &self.ui.overlay {
             Overlay::Prompt(prompt) if arguments.is_empty() => {
@@ -309,13 +354,7 @@ impl Repl {
                 effects.extend(self.ui.on_action(Action::Accept, snapshot));
             }
             Overlay::Choice(..) => effects.extend(self.choose(name, arguments, snapshot, say)),
-            Overlay::None | Overlay::Question if arguments.is_empty() => {}
-            Overlay::None | Overlay::Question => {
-                say(&format!(
-                    "{name} takes no arguments: {} was ignored",
-                    quoted(arguments)
-                ));
-            }
+            Overlay::None | Overlay::Question => {}
         }
         effects
     }

@@ -1,162 +1,103 @@
-//! Reads a phrase of everyday words, such as "bring lima back". The words and their meanings are
-//! data in `phrases.yaml`. Nothing here knows what a run allows.
+//! Reads a phrase of everyday words, such as "bring lima back", by the patterns of `phrases.yaml`.
+//! A reading accounts for every word. Nothing here knows what a run allows.
 
 mod words;
 
-use std::{
-    cmp::Reverse,
-    collections::{BTreeMap, BTreeSet},
-    ptr,
-    sync::LazyLock,
-};
+use std::{cmp::Reverse, ptr, sync::LazyLock};
 
 use laggard_sim::SharedSort;
-use serde::Deserialize;
-pub(crate) use words::{Word, WordKind, split_words};
+use serde_yaml::Mapping;
+pub(crate) use words::{Word, WordKind, names_place, split_words};
 
-use super::word_search::{MatchRank, Query, SearchWords, stem};
+use super::{
+    keys::TABLE,
+    vocabulary::{Stems, VOCABULARY, group, stems},
+};
 
-/// A phrase with more unknown words than this is not understood. A value may have as many.
-const MAX_UNKNOWN_WORDS: usize = 3;
+/// A longer value needs quotes.
+const MAX_VALUE_WORDS: usize = 3;
 
-static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| {
-    let file = serde_yaml::from_str(include_str!("phrases.yaml"));
-    Vocabulary::new(&file.expect("the embedded phrases are valid YAML"))
+static SETTINGS: LazyLock<Vec<Rule>> = LazyLock::new(|| rules(&VOCABULARY.settings).collect());
+
+/// The rules of the file, and then the name of each action as a pattern.
+pub(crate) static WISHES: LazyLock<Vec<Rule>> = LazyLock::new(|| {
+    let actions = TABLE.iter().filter(|entry| entry.is_in_palette());
+    let named = actions.map(|entry| Rule::new(entry.name, &entry.name.replace('-', " ")));
+    rules(&VOCABULARY.wishes).chain(named).collect()
 });
 
-/// One way to understand a phrase.
+/// One way to understand a phrase. A word that is in none of its lists is a filler, or belongs to
+/// the rule.
 #[derive(Debug)]
 pub(crate) struct Reading<'a> {
     /// The names of what may be meant, the likeliest first.
-    pub(crate) means: &'static [String],
-    /// The words that are neither fillers nor part of the pattern.
-    pub(crate) rest: Vec<&'a Word>,
-    /// The words that the pattern takes as a value.
-    pub(crate) value: Vec<&'a Word>,
-    /// False if the phrase has unknown words, so that it may also be a term or a name.
+    pub(crate) means: &'static [&'static str],
+    /// The replicas, keys, clients, levels and amounts, each of which the meaning must use.
+    pub(crate) names: Vec<&'a Word>,
+    /// The value of a write, or the free text of a question.
+    pub(crate) text: Vec<&'a Word>,
+    /// The words that the rule cannot account for. If there are any, nothing may happen.
+    pub(crate) unknown: Vec<&'a Word>,
+    /// False if the value may also be the rest of a name that is still being typed.
     pub(crate) is_certain: bool,
-    unknown_count: usize,
+    /// The number of words that only the rule's other patterns have.
+    pub(crate) looseness: usize,
     matched_count: usize,
 }
 
 /// Returns the ways to understand `words` as a wish, the best first.
 pub(crate) fn readings(words: &[Word]) -> Vec<Reading<'_>> {
     let mut readings = Vec::new();
-    for rule in &VOCABULARY.wishes {
-        readings.extend((rule.patterns.iter()).filter_map(|it| it.read(words, &rule.means)));
+    for rule in &*WISHES {
+        readings.extend(rule.patterns.iter().filter_map(|it| it.read(words, rule)));
     }
-    readings.shared_sort_by_key(|it| (it.unknown_count, !it.is_certain, Reverse(it.matched_count)));
+    readings.shared_sort_by_key(|it| {
+        (
+            it.text.len(),
+            it.looseness,
+            !it.is_certain,
+            Reverse(it.matched_count),
+        )
+    });
     readings
 }
 
 /// Returns the label of the setting for which `words` are another name.
 pub(crate) fn setting_named(words: &[&Word]) -> Option<&'static str> {
     let is_name = |pattern: &Pattern| {
-        pattern
-            .unmatched(words.iter().copied())
-            .is_some_and(|rest| {
-                rest.iter()
-                    .all(|word| word.is_filler() || word.is_in_group("replica"))
-            })
+        let rest = pattern.unmatched(words.iter().copied());
+        rest.is_some_and(|rest| rest.iter().all(|word| word.is_filler()))
     };
-    let mut rules = VOCABULARY.settings.iter();
-    Some(&rules.find(|rule| rule.patterns.iter().any(is_name))?.means[0])
+    let mut rules = SETTINGS.iter();
+    Some(rules.find(|rule| rule.patterns.iter().any(is_name))?.means[0])
 }
 
-/// Returns true if `query` is a name, such as a term, that people also use as a command.
-pub(crate) fn is_command(query: &Query) -> bool {
-    let rank = VOCABULARY.commands.rank(query);
-    rank.is_some_and(|rank| rank <= MatchRank::Name)
+fn rules(section: &'static Mapping) -> impl Iterator<Item = Rule> {
+    section.iter().map(|(means, patterns)| {
+        let texts = means.as_str().zip(patterns.as_str());
+        let (means, patterns) = texts.expect("a rule is text on both sides");
+        Rule::new(means, patterns)
+    })
 }
 
-/// Returns everything that a wish can mean.
-#[cfg(test)]
-pub(crate) fn all_meanings() -> impl Iterator<Item = &'static String> {
-    VOCABULARY.wishes.iter().flat_map(|rule| &rule.means)
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct VocabularyFile {
-    fillers: String,
-    neutral: String,
-    decisive: String,
-    commands: String,
-    groups: BTreeMap<String, String>,
-    settings: Vec<RuleFile>,
-    wishes: Vec<RuleFile>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct RuleFile {
-    means: Vec<String>,
-    say: String,
-}
-
-type Stems = BTreeSet<String>;
-
-impl VocabularyFile {
-    /// Returns the stems of words and groups, which stand between blanks or bars.
-    fn stems(&self, text: &str) -> Stems {
-        let mut stems = Stems::new();
-        for word in text.split([' ', '\n', '|']).filter(|word| !word.is_empty()) {
-            match word.strip_circumfix('<', '>') {
-                Some(group) => stems.extend(self.stems(&self.groups[group])),
-                None => stems.extend([stem(word)]),
-            }
-        }
-        stems
-    }
-
-    fn rules(&self, rules: &[RuleFile]) -> Vec<Rule> {
-        let rule = |rule: &RuleFile| Rule {
-            means: rule.means.clone(),
-            patterns: rule.say.split(',').map(|it| self.pattern(it)).collect(),
-        };
-        rules.iter().map(rule).collect()
-    }
-
-    fn pattern(&self, text: &str) -> Pattern {
-        let mut items: Vec<&str> = text.split_whitespace().collect();
-        let others = match items.pop_if(|item| matches!(*item, "*" | "...")) {
-            Some("*") => OtherWords::Value,
-            Some(_) => OtherWords::Any,
-            None => OtherWords::Few,
-        };
-        let items = items.iter().map(|item| self.stems(item)).collect();
-        Pattern { items, others }
-    }
-}
-
-struct Vocabulary {
-    fillers: Stems,
-    neutral: Stems,
-    decisive: Stems,
-    commands: SearchWords,
-    groups: BTreeMap<String, Stems>,
-    settings: Vec<Rule>,
-    wishes: Vec<Rule>,
-}
-
-impl Vocabulary {
-    fn new(file: &VocabularyFile) -> Self {
-        let groups = file.groups.iter();
-        Self {
-            fillers: file.stems(&file.fillers),
-            neutral: file.stems(&file.neutral),
-            decisive: file.stems(&file.decisive),
-            commands: SearchWords::new(file.commands.split(','), ""),
-            groups: (groups.map(|(name, words)| (name.clone(), file.stems(words)))).collect(),
-            settings: file.rules(&file.settings),
-            wishes: file.rules(&file.wishes),
-        }
-    }
-}
-
-struct Rule {
-    means: Vec<String>,
+pub(crate) struct Rule {
+    pub(crate) means: Vec<&'static str>,
     patterns: Vec<Pattern>,
+    /// The words that may stand beside any of the patterns.
+    own: Stems,
+}
+
+impl Rule {
+    fn new(means: &'static str, text: &str) -> Self {
+        let (patterns, further) = text.split_once(", + ").unwrap_or((text, ""));
+        let mut own = &stems(&patterns.replace(',', " ")) - group("decisive");
+        own.extend(stems(further));
+        Self {
+            means: means.split(", ").collect(),
+            patterns: patterns.split(',').map(Pattern::new).collect(),
+            own,
+        }
+    }
 }
 
 struct Pattern {
@@ -164,64 +105,96 @@ struct Pattern {
     others: OtherWords,
 }
 
-/// What a pattern makes of unknown words.
+/// What a pattern makes of the words that its rule does not know.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum OtherWords {
-    /// It passes over them, if they are fewer than the known ones.
-    Few,
-    Value,
-    Any,
+    None,
+    /// They are a value of at most this many words.
+    Value(usize),
+    FreeText,
 }
 
 impl Pattern {
+    fn new(text: &str) -> Self {
+        let mut items: Vec<&str> = text.split_whitespace().collect();
+        let others = match items.pop_if(|item| matches!(*item, "*" | "**" | "...")) {
+            Some("*") => OtherWords::Value(1),
+            Some("**") => OtherWords::Value(MAX_VALUE_WORDS),
+            Some(_) => OtherWords::FreeText,
+            None => OtherWords::None,
+        };
+        let items = items.into_iter().map(stems).collect();
+        Self { items, others }
+    }
+
     /// Returns the words that remain once each item has taken one, or `None` if an item finds none.
     fn unmatched<'a>(&self, words: impl IntoIterator<Item = &'a Word>) -> Option<Vec<&'a Word>> {
         let mut rest: Vec<&Word> = words.into_iter().collect();
+        let mut names = Vec::new();
         for item in &self.items {
-            rest.remove(rest.iter().position(|word| word.is_among(item))?);
+            let by_symbol = rest.iter().position(|word| word.has_symbol_in(item));
+            let word =
+                rest.remove(by_symbol.or_else(|| rest.iter().position(|it| it.is_among(item)))?);
+            names.extend(by_symbol.map(|_| word));
         }
+        rest.extend(names);
         Some(rest)
     }
 
-    fn read<'a>(&self, words: &'a [Word], means: &'static [String]) -> Option<Reading<'a>> {
-        let mut rest = self.unmatched(words)?;
-        rest.retain(|word| !word.is_filler());
-        let unknown: Vec<&Word> = rest.iter().copied().filter(|it| !it.is_neutral()).collect();
-        let is_decisive = unknown.iter().any(|it| it.is_among(&VOCABULARY.decisive));
-        let is_doubtful = is_decisive || unknown.len() > MAX_UNKNOWN_WORDS;
-        let is_unknown = |word: &Word| unknown.iter().any(|it| ptr::eq(*it, word));
+    fn read<'a>(&self, words: &'a [Word], rule: &'static Rule) -> Option<Reading<'a>> {
+        let rest = self.unmatched(words)?;
+        let takes_value = matches!(self.others, OtherWords::Value(_));
+        let (mut names, mut text, mut looseness) = (Vec::new(), Vec::new(), 0);
+        for word in words {
+            let is_left = rest.iter().any(|other| ptr::eq(*other, word));
+            match word.kind {
+                WordKind::Plain if takes_value && word.is_in("colour") => text.push(word),
+                _ if !is_left || word.is_filler() => {}
+                WordKind::Plain
+                    if word.is_in("level") && words.iter().any(|it| it.kind == WordKind::Level) => {
+                }
+                WordKind::Plain | WordKind::Level if !takes_value && word.is_among(&rule.own) => {
+                    looseness += 1;
+                }
+                WordKind::Number(_) if self.others != OtherWords::None => text.push(word),
+                WordKind::Level if self.others == OtherWords::FreeText => text.push(word),
+                WordKind::Plain | WordKind::Text => text.push(word),
+                _ => names.push(word),
+            }
+        }
         let fits = match self.others {
-            OtherWords::Any => true,
-            OtherWords::Value => {
-                // A value is in one piece, and follows the verb. "Slow writes" has none.
-                let mut before_verb = words.iter().take_while(|it| !it.is_among(&self.items[0]));
-                let pieces = words.split(|word| !is_unknown(word));
-                !is_doubtful
-                    && !before_verb.any(is_unknown)
-                    && pieces.filter(|piece| !piece.is_empty()).count() <= 1
-            }
-            OtherWords::Few => {
-                let has_number = unknown.iter().any(|word| word.number().is_some());
-                // A pattern of fillers and nouns, such as "go", is too weak to excuse any word.
-                let telling = words
-                    .iter()
-                    .filter(|it| !it.is_filler() && !it.is_neutral() && !it.is_in_group("colour"));
-                let is_outweighed =
-                    2 * unknown.len() < words.len() && unknown.len() < telling.count();
-                unknown.is_empty() || (is_outweighed && !is_doubtful && !has_number)
-            }
+            OtherWords::None => text.is_empty(),
+            OtherWords::Value(most) => text.len() <= most && self.is_value(&text, words),
+            OtherWords::FreeText => true,
         };
-        let is_value = |word: &&Word| {
-            word.is_in_group("colour") || (is_unknown(word) && self.others == OtherWords::Value)
-        };
-        let value = words.iter().filter(is_value).collect();
-        fits.then(|| Reading {
-            means,
-            is_certain: unknown.is_empty() || self.others == OtherWords::Any,
-            unknown_count: unknown.len(),
+        Some(Reading {
+            means: &rule.means,
+            is_certain: !takes_value || text.iter().all(|word| word.is_in("colour")),
+            looseness,
             matched_count: self.items.len(),
-            rest,
-            value,
+            unknown: if fits { Vec::new() } else { text.clone() },
+            names,
+            text,
         })
+    }
+
+    /// Returns true if `text` is in one piece, follows the verb, and is no place. So there is no
+    /// value in "slow writes", "write tea to basket", "write at paris" or "write size 5".
+    fn is_value(&self, text: &[&Word], words: &[Word]) -> bool {
+        let Some(start) = text.first().and_then(|first| words.element_offset(first)) else {
+            return true;
+        };
+        let is_verb =
+            |word: &Word| word.is_among(&self.items[0]) || word.has_symbol_in(&self.items[0]);
+        let is_part = |(word, next): (&&Word, &Word)| {
+            let is_amount = word.number().is_some() && text.len() > 1;
+            let is_decisive = word.kind == WordKind::Plain && word.is_in("decisive");
+            ptr::eq(*word, next) && !is_amount && !is_decisive
+        };
+        words[..=start].iter().any(is_verb)
+            && !words[..start].last().is_some_and(|word| {
+                word.is_in("place") && !(word.is_in("by") && text[0].number().is_some())
+            })
+            && text.iter().zip(&words[start..]).all(is_part)
     }
 }

@@ -81,13 +81,13 @@ pub(super) use cache_messages::{cache_fault_entries, cache_message_words};
 pub(super) use card_drag::CardDrag;
 use card_slide::CardSlide;
 pub(super) use changed_settings::{ChangedSetting, ChangedSettings};
-pub(super) use command_plan::{CommandPlan, next_removal, next_write};
+pub(super) use command_plan::{CommandPlan, next_removal, next_write, operation_text};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, key_source, refusal, request_from_key};
 pub(crate) use exercise::Assignment;
 pub(super) use exercise::Exercise;
 use explanation::ExplanationState;
-pub(super) use filter_list::FilterList;
+pub(super) use filter_list::{FilterList, MAX_FILTER_LENGTH};
 pub(super) use footer_height::{FooterHeight, FooterSpace};
 use inactive_runs::{InactiveRun, InactiveRuns};
 use laggard_explain::diagnosis::DiagnosisSubject;
@@ -105,7 +105,7 @@ pub(super) use last_frame::{SettingsLayout, item_at};
 pub(super) use list_contents::{
     branch_entries, help_entries, option_entries, palette_entries, preset_entries, with_heading,
 };
-pub(super) use list_entry::{ListChoice, ListEntry, search};
+pub(super) use list_entry::{ListChoice, ListEntry, Target, search};
 pub(super) use message_list::{FAULT_KEYS, message_entries, message_fault_entries, message_words};
 pub(super) use network_plan::Sides;
 pub use options::{Motion, Toggle, UiOptions};
@@ -114,11 +114,12 @@ use picture_throttle::PictureThrottle;
 pub(super) use practice::{Practice, PracticeRecord, SavedPractice};
 pub(crate) use program::{ProgramState, program_obstacle};
 pub(super) use prompt::{Prompt, PromptKind};
-pub(super) use prompt_parser::find_replica;
+pub(super) use prompt_parser::{Arguments, find_replica, parse_condition, parse_skew};
 pub(super) use question::{QuestionPhase, QuestionResult, QuestionState, Votes, correct_choice};
 pub(super) use selection::{PickedLink, Selection};
+pub(super) use setting_line::cannot_use;
 pub(super) use settings_state::{
-    RowChange, RowChoice, SettingRow, SettingsState, client_context, staleness_prediction,
+    RowChange, RowChoice, SettingRow, SettingsState, TARGETS, client_context, staleness_prediction,
 };
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};

@@ -5,47 +5,10 @@
 //! laggard lacks must find nothing. Case, hyphens, common endings and British spellings make no
 //! difference. A typo is forgiven only if nothing matches without it.
 
-use std::sync::LazyLock;
-
 use laggard_sim::SharedSort;
 use strsim::osa_distance;
 
-/// Words that textbooks add to a term, as in "quorum-based protocols". A name need not have them.
-const FILLERS: &str = "a an the of and or vs versus in for with what is based style protocol \
-    algorithm theorem model guarantee property relation relationship problem anomaly scheme \
-    strategy mechanism process system semantics consistency replication distributed handling \
-    method approach technique scenario service architecture";
-static FILLER_WORDS: LazyLock<Vec<Word>> = LazyLock::new(|| words(FILLERS).collect());
-
-/// British spellings, and the American ones that replace them.
-const SPELLINGS: [(&str, &str); 6] = [
-    ("isa", "iza"),
-    ("ise", "ize"),
-    ("isi", "izi"),
-    ("our", "or"),
-    ("centre", "center"),
-    ("dgement", "dgment"),
-];
-
-/// Endings and their replacements. The first one that fits is applied.
-const ENDINGS: [(&str, &str); 13] = [
-    ("bility", "bl"),
-    ("encies", "ent"),
-    ("ency", "ent"),
-    ("ence", "ent"),
-    ("ance", "ant"),
-    ("ally", "al"),
-    ("ies", "y"),
-    ("ing", ""),
-    ("ed", ""),
-    ("es", ""),
-    // Keeps the next rule from treating "loss" as a plural.
-    ("ss", "ss"),
-    ("s", ""),
-    ("e", ""),
-];
-/// An ending stays if fewer letters would remain, so that "ring" does not become "r".
-const MIN_STEM_LENGTH: usize = 3;
+use super::vocabulary::{group, stem};
 
 /// Joins the parts of a number such as `5-13` or `4.6`, which is one word.
 const NUMBER_JOINT: char = '.';
@@ -129,24 +92,6 @@ impl Word {
             || other.chapter.is_none()
                 && (is_typo(&self.spelling, &other.spelling) || is_typo(&self.stem, &other.stem))
     }
-}
-
-/// Returns a lower-case word without its ending, in American spelling.
-pub(crate) fn stem(word: &str) -> String {
-    let mut word = word.to_owned();
-    // In a short word such as "four", these letters are no British spelling.
-    if word.len() > 5 {
-        for (british, american) in SPELLINGS {
-            if word.contains(british) {
-                word = word.replace(british, american);
-            }
-        }
-    }
-    let shortened = ENDINGS.iter().find_map(|(ending, replacement)| {
-        let rest = word.strip_suffix(ending)?;
-        (rest.len() >= MIN_STEM_LENGTH).then(|| [rest, replacement].concat())
-    });
-    shortened.unwrap_or(word)
 }
 
 /// Returns true if `typed` has the first letter of `known`, and is only a few edits away from it.
@@ -247,7 +192,7 @@ impl Query {
         let name = text.strip_prefix(':').filter(|name| !name.is_empty());
         let whole = Phrase::new(name.unwrap_or(text));
         let mut significant = whole.words.clone();
-        significant.retain(|word| FILLER_WORDS.iter().all(|filler| filler.stem != word.stem));
+        significant.retain(|word| !group("textbook").contains(&word.stem));
         if significant.is_empty() {
             significant.clone_from(&whole.words);
         }
@@ -258,6 +203,11 @@ impl Query {
             significant,
             is_fuzzy: true,
         }
+    }
+
+    /// Returns true if the query is a form of `name`.
+    pub(crate) fn is(&self, name: &str) -> bool {
+        self.whole.equals(&Phrase::new(name))
     }
 
     pub(crate) fn text(&self) -> &str {

@@ -59,7 +59,7 @@ fn each_line_is_answered_before_the_next_is_read() {
     for (line, answer) in [
         ("3", "is selected"),
         ("wait 250ms", "It is 250 ms."),
-        ("nonsense", "nothing is called"),
+        ("nonsense", "is not understood"),
     ] {
         writeln!(input, "{line}").expect("it reads");
         input.flush().expect("it reads");

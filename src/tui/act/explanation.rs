@@ -5,7 +5,7 @@ use laggard_sim::protocol::program::NotForPrograms;
 
 use crate::tui::{
     keys::{self, Action, ActionGroup},
-    state::{Effect, ListKind, SidePanel, Ui, refusal, verdict_entries},
+    state::{Effect, ListKind, SidePanel, Target, Ui, refusal, verdict_entries},
 };
 
 impl Ui {
@@ -41,6 +41,19 @@ impl Ui {
         // must not run out while the user reads the panel.
         if snapshot.clock.runs_by_itself() {
             effects.push(Effect::Request(LaboratoryRequest::Interrupt));
+        }
+        effects
+    }
+
+    /// Explains what a typed line has selected. The latest problem is explained only if it is there.
+    pub(super) fn explain_target(&mut self, target: Target, snapshot: &Snapshot) -> Vec<Effect> {
+        self.side_panel = SidePanel::Closed;
+        let effects = self.explain(snapshot);
+        if let Some(subject) = self.explanation.subject
+            && (target.replica.is_some_and(|node| node != subject.node)
+                || target.key.is_some_and(|key| key != subject.key))
+        {
+            self.explanation.restart();
         }
         effects
     }

@@ -16,8 +16,9 @@ use crate::tui::{
     keys::Action,
     settings::RestartPlan,
     state::{
-        ActionResult, Effect, ListChoice, ListKind, Overlay, Prompt, PromptKind, SidePanel,
-        StatusLine, Toggle, Ui, key_source, refusal, request_from_key, stop_request,
+        ActionResult, Effect, ListChoice, ListKind, Overlay, Prompt, PromptKind, SettingRow,
+        SidePanel, StatusLine, TARGETS, Target, Toggle, Ui, key_source, refusal, request_from_key,
+        stop_request,
     },
 };
 
@@ -161,13 +162,42 @@ impl Ui {
             let change = (parser.parse)(prompt.text().trim(), snapshot.setting_context());
             return self.change_setting(change.map_err(refusal)?.into(), snapshot);
         }
-        let effects = prompt.effects(&self.selection, snapshot).map_err(refusal)?;
+        if prompt.kind == PromptKind::Filter {
+            return Ok(Vec::new());
+        }
+        let (action, commands) = prompt
+            .commands(&self.selection, snapshot)
+            .map_err(refusal)?;
+        Ok(self.submit_typed(action, commands, snapshot))
+    }
+
+    /// Sends typed commands, and shows the key of their operation, so that it is visible.
+    fn submit_typed(
+        &mut self,
+        action: Action,
+        commands: Vec<Command>,
+        snapshot: &Snapshot,
+    ) -> Vec<Effect> {
+        self.close_settings();
+        if let Some(Command::Submit(operation)) = commands.last() {
+            self.selection.choose_key(operation.key, snapshot);
+        }
+        let effects = request_from_key(action, commands);
         self.note_operation(&effects, snapshot);
-        // Show the key that the user has typed, so that the operation is visible.
-        if let Some(key) = prompt.typed_key(&self.selection, snapshot) {
+        effects
+    }
+
+    /// Selects what a typed line has named.
+    fn select(&mut self, target: Target, snapshot: &Snapshot) {
+        if let Some(node) = target.replica {
+            self.select_replica(node.index());
+        }
+        if let Some(key) = target.key {
             self.selection.choose_key(key, snapshot);
         }
-        Ok(effects)
+        if let Some(client) = target.client {
+            self.selection.choose_client(client);
+        }
     }
 
     /// Carries out the selected entry of a list that has just been closed.
@@ -225,16 +255,32 @@ impl Ui {
                 }
                 self.open_group(first, snapshot)
             }
-            ListChoice::Replica(node) => self.go_to_replica(node.index(), snapshot),
-            ListChoice::At(node, choice) => {
-                self.select_replica(node.index());
-                // The user has named the replica, so no route may choose another.
-                self.selection.is_routed = false;
+            ListChoice::At(target, None) => {
+                self.select(target, snapshot);
+                match target.client {
+                    Some(_) => self.confirm_client(snapshot),
+                    None => self.go_to_replica(self.selection.replica.index(), snapshot),
+                }
+            }
+            ListChoice::At(target, Some(choice)) if choice.action() == Some(Action::Explain) => {
+                self.select(target, snapshot);
+                self.explain_target(target, snapshot)
+            }
+            ListChoice::At(target, Some(choice)) => {
+                self.select(target, snapshot);
+                // If the user has named the replica, no route may choose another.
+                self.selection.is_routed &= target.replica.is_none();
                 self.choose(*choice, covers_question, snapshot)?
             }
-            ListChoice::Prompt(kind, line) => {
-                self.close_settings();
-                self.accept_prompt(&Prompt::new(kind, line), snapshot)?
+            ListChoice::Link(link, action) => {
+                let mut effects = self.pick_link(link.from, link.to)?;
+                effects.extend((action != Action::PickLink).then_some(Effect::Action(action)));
+                effects
+            }
+            ListChoice::Submit(action, commands) => self.submit_typed(action, commands, snapshot),
+            ListChoice::Wait(span) => request(LaboratoryRequest::Wait(span)),
+            ListChoice::RunUntil(condition, key) => {
+                request(LaboratoryRequest::RunUntil(condition, key))
             }
             ListChoice::NewRun(restart, settings) => {
                 self.begin_run_with(&restart, settings, snapshot)?
@@ -288,6 +334,14 @@ impl Ui {
     fn set_option(&mut self, choice: &ListChoice) -> Vec<Effect> {
         match *choice {
             ListChoice::View(view) => self.show_view(view),
+            ListChoice::Routed(is_routed) => {
+                self.selection.is_routed = is_routed;
+                self.confirm(format!(
+                    "{}: {}",
+                    SettingRow::Target.name(),
+                    TARGETS[usize::from(is_routed)]
+                ))
+            }
             ListChoice::Theme(kind) => self.set_theme(kind),
             ListChoice::Picture(drawing) => self.show_picture(drawing),
             ListChoice::Motion(motion) => {

@@ -1,25 +1,28 @@
-//! Turns a phrase that has been understood into an entry of the search, which acts on the replicas
-//! and with the value that the phrase names.
+//! Turns a phrase that has been understood into an entry of the search. A meaning takes the names
+//! that it uses from the phrase, and the entry is refused if one remains.
 
 use laggard_live::{Snapshot, sentences::Refusal};
-use laggard_preset::settings::cluster::REPLICAS;
-use laggard_sim::{LinkCut, NodeId, action::NodeStatus};
+use laggard_preset::settings::{Restart, cluster::REPLICAS, parse_duration};
+use laggard_sim::{
+    LinkCut, NodeId,
+    action::{Command, ConsistencyLevel, NodeStatus, SettingChange},
+    data::ValueKind,
+};
 use laggard_support::{distinct, text::join};
 
 use super::search::try_commands;
 use crate::tui::{
     keys::{self, Action},
-    phrases::{Reading, Word, WordKind},
-    settings::TurnDirection,
+    phrases::{Reading, Word, WordKind, names_place},
+    settings::{RestartPlan, TurnDirection},
     state::{
-        CommandPlan, ListChoice, ListEntry, PickedLink, Prompt, PromptKind, Selection, Sides, Ui,
-        refusal, search,
+        Arguments, CommandPlan, ListChoice, ListEntry, PickedLink, Selection, Target, Ui,
+        cannot_use, key_source, operation_text, parse_skew, program_obstacle, refusal, search,
     },
     word_search::{MatchRank, Query},
 };
 
-/// The words that stand between the sides of a partition. A bar is read as a slash.
-const WALLS: &str = "/ from vs versus against";
+const ONE_LINK: &str = "name the two ends of one link";
 
 type Offer = Result<ListEntry, Refusal>;
 
@@ -29,74 +32,66 @@ struct Wish<'a> {
     snapshot: &'a Snapshot,
     words: &'a [Word],
     reading: &'a Reading<'a>,
-    /// The replicas that the phrase names.
-    nodes: Vec<NodeId>,
+    /// The names of the reading that the meaning has not taken yet.
+    unused: Vec<&'a Word>,
 }
 
 impl Ui {
     /// Returns the entry for the first meaning of `reading` that the run allows, or else the one
-    /// that says why it allows none.
+    /// that says why it allows none. Fails if every meaning would drop a name.
     pub(super) fn wish_entry(
         &self,
         reading: &Reading<'_>,
         words: &[Word],
         index: &[ListEntry],
         snapshot: &Snapshot,
-    ) -> Option<ListEntry> {
-        let wish = Wish {
-            ui: self,
-            snapshot,
-            words,
-            reading,
-            nodes: distinct(words.iter().filter_map(Word::replica)),
-        };
-        let entries = reading
-            .means
-            .iter()
-            .filter_map(|name| wish.entry(name, index));
-        // A guess must not cost the user the run, and "reset lima" is not about the whole run.
-        let is_about_run =
-            wish.nodes.is_empty() && reading.rest.iter().all(|it| it.is_in_group("run"));
-        let entries = entries.filter(|entry| match entry.choice {
-            _ if !entry.choice.leaves_run() => true,
-            ListChoice::Action(_) => is_about_run,
-            _ => reading.is_certain,
-        });
-        entries.min_by_key(|entry| {
-            matches!(
-                entry.choice,
-                ListChoice::Refused(_) | ListChoice::Unavailable(_)
+    ) -> Option<Offer> {
+        let offers = reading.means.iter().filter_map(|name| {
+            let mut wish = Wish {
+                ui: self,
+                snapshot,
+                words,
+                reading,
+                unused: reading.names.clone(),
+            };
+            let entry = wish.entry(name, index)?;
+            // A guess must not cost the user the run, and "restart all nodes" is not about the run.
+            let is_doubtful = reading.looseness > 0 || words.iter().any(|it| it.is_in("replica"));
+            if is_doubtful && entry.choice.action().is_some() && entry.choice.leaves_run() {
+                return None;
+            }
+            Some(
+                wish.unused
+                    .first()
+                    .map_or(Ok(entry), |word| Err(cannot_use(name, word))),
             )
-        })
+        });
+        offers.min_by_key(|offer| offer.as_ref().map(ListEntry::is_refused).map_err(|_| ()))
     }
 }
 
-impl Wish<'_> {
-    fn entry(&self, name: &str, index: &[ListEntry]) -> Option<ListEntry> {
-        if name == "term" {
-            if self.reading.rest.is_empty() {
-                return None;
-            }
-            let query = Query::new(&join(self.reading.rest.iter().map(|word| &word.text), " "));
-            let is_named = |entry: &&ListEntry| {
-                (entry.match_rank(&query)).is_some_and(|rank| rank <= MatchRank::WithoutFillers)
-            };
-            let mut terms = index.iter().filter(|entry| entry.term().is_some());
-            return terms.find(is_named).cloned();
-        }
-        let offer = if let Some(action) = keys::named(name) {
-            let Some(offer) = self.offer(action) else {
+impl<'a> Wish<'a> {
+    fn entry(&mut self, name: &str, index: &[ListEntry]) -> Option<ListEntry> {
+        let offer = match (name, keys::named(name)) {
+            ("term", _) => return self.term(index),
+            ("raft", _) => self.raft(),
+            ("wait", _) => wait_entry(self.take_amount()?),
+            (_, Some(action)) => match self.offer(action) {
+                Some(offer) => offer,
                 // The actions come first in the index.
-                return index.iter().find(|entry| entry.label == name).cloned();
-            };
-            offer
-        } else if let Some(offer) = self.ui.typed_setting_entry(name, index, self.snapshot) {
-            offer
-        } else {
-            let query = Query::new(name);
-            let found = &index[*search(index, name).first()?];
-            let is_named = found.is_meant_by(&query, found.match_rank(&query)?);
-            return (is_named && found.preset().is_none()).then(|| found.clone());
+                None => return index.iter().find(|entry| entry.label == name).cloned(),
+            },
+            _ if let Some(offer) = self.ui.typed_setting_entry(name, &[], self.snapshot)
+                && !index.iter().any(|entry| entry.label == name) =>
+            {
+                offer
+            }
+            _ => {
+                let query = Query::new(name);
+                let found = &index[*search(index, name).first()?];
+                let is_named = found.is_meant_by(&query, found.match_rank(&query)?);
+                return (is_named && found.preset().is_none()).then(|| found.clone());
+            }
         };
         Some(offer.unwrap_or_else(|why| {
             let text = format!("not now: {why}");
@@ -104,217 +99,314 @@ impl Wish<'_> {
         }))
     }
 
-    /// Returns `action` with what the phrase adds to it, or `None` if it adds nothing.
-    fn offer(&self, action: Action) -> Option<Offer> {
-        use Action::{
-            AddReplica, Crash, CutLink, Delete, Destroy, Explain, Freeze, Heal, Inspect, Isolate,
-            LessLatency, MoreLatency, Pick, Promote, Read, RemoveReplica, RepairNow,
-            ReplaceReplica, Restart, SkewClock, Stop, Write, WriteTyped,
+    fn term(&self, index: &[ListEntry]) -> Option<ListEntry> {
+        let is_told = |word: &&Word| {
+            word.is_in("noun") || self.reading.text.iter().any(|it| it.text == word.text)
         };
-        if let Some(offer) = self.typed_operation(action) {
-            return Some(offer);
-        }
-        let plan = match (action, &self.nodes[..]) {
-            (AddReplica, _) => return self.larger_cluster(),
-            (Restart, []) => return self.restart_all(),
-            (_, []) => return None,
-            (Isolate, _) => self.partition(),
-            (Heal, &[node]) if Sides::of(self.snapshot).side_of(node).len() == 1 => {
-                CommandPlan::change_side(node, false, self.snapshot)
-            }
-            (CutLink, &[from, to]) => return Some(self.cut_link(PickedLink { from, to })),
-            (MoreLatency | LessLatency, _) => return Some(self.turn_links(action)),
-            (Crash | Stop | Restart | Destroy | Freeze, [_, _, ..]) => {
-                self.faults(action, &self.nodes)
-            }
-            (Pick(_), &[node]) => {
-                let text = format!("Pick {}.", self.names(&[node]));
-                return Some(Ok(self.named_entry(
-                    action,
-                    &[node],
-                    ListChoice::Replica(node),
-                    text,
-                )));
-            }
-            (
-                Write | WriteTyped | Read | Delete | Crash | Stop | Restart | Destroy | Freeze
-                | RepairNow | Promote | RemoveReplica | ReplaceReplica | SkewClock | Explain
-                | Inspect,
-                &[node, ..],
-            ) => {
-                return Some(self.action_at(action, node));
-            }
-            _ => return None,
+        let text = join(
+            self.words.iter().filter(is_told).map(|word| &word.text),
+            " ",
+        );
+        let query = Query::new(&text);
+        let is_named = |entry: &&ListEntry| {
+            (entry.match_rank(&query)).is_some_and(|rank| rank <= MatchRank::WithoutFillers)
         };
-        Some(plan.and_then(|plan| {
-            let text = format!("After Enter: {}.", plan.confirmation);
-            // Sides that have every replica isolate none of them.
-            let has_all = self.nodes.len() == self.snapshot.present_replicas().len();
-            let named = if action == Isolate && has_all {
-                &[][..]
-            } else {
-                &self.nodes
-            };
-            self.plan_entry(action, named, plan, text)
-        }))
+        let mut terms = index
+            .iter()
+            .filter(|entry| entry.term().is_some() && !text.is_empty());
+        terms.find(is_named).cloned()
     }
 
-    /// Returns a read or a write for which the phrase names a value, a key or a client.
-    fn typed_operation(&self, action: Action) -> Option<Offer> {
-        let value = join(self.reading.value.iter().map(|word| &word.text), " ");
-        let mut key = &*self.snapshot.view.keys[self.snapshot.focus.key.index()];
-        let mut fields = String::new();
-        for word in self.words {
-            match &word.kind {
-                WordKind::Key(name) if name != key => {
-                    key = name;
-                    fields.extend([" key=", name]);
-                }
-                WordKind::Client(name) => fields.extend([" by=", name]),
-                _ => {}
-            }
+    fn raft(&self) -> Offer {
+        let restart = Restart::ElectedPrimary;
+        RestartPlan::new(&restart, self.snapshot, key_source(Action::Settings)).map_err(refusal)?;
+        let majority = Command::Set(SettingChange::WriteLevel(ConsistencyLevel::Quorum));
+        let text =
+            "Enter begins a new run with an elected primary whose writes wait for a majority.";
+        Ok(ListEntry::new(
+            ListChoice::NewRun(restart, vec![majority]),
+            "raft",
+            text,
+        ))
+    }
+
+    fn has(&self, group: &str) -> bool {
+        self.words.iter().any(|word| word.is_in(group))
+    }
+
+    /// Removes the first unused word for which `value` has one, and its repetitions.
+    fn take<T: PartialEq>(&mut self, value: impl Fn(&'a Word) -> Option<T>) -> Option<T> {
+        let found = self.unused.iter().find_map(|word| value(word))?;
+        self.unused
+            .retain(|word| value(word).as_ref() != Some(&found));
+        Some(found)
+    }
+
+    fn take_amount(&mut self) -> Option<&'a str> {
+        self.take(Word::number)
+    }
+
+    fn take_replicas(&mut self) -> Vec<NodeId> {
+        distinct(
+            self.unused
+                .extract_if(.., |word| word.replica().is_some())
+                .filter_map(Word::replica),
+        )
+    }
+
+    fn take_target(&mut self) -> Target {
+        Target {
+            replica: self.take(Word::replica),
+            key: self.take(Word::key),
+            client: self.take(Word::client),
         }
-        let (kind, label, what) = match action {
-            Action::Write if !value.is_empty() => (
-                PromptKind::Write,
-                format!("write {value}"),
-                format!("Write {value} to {key}"),
-            ),
-            Action::Read if !fields.is_empty() => {
-                (PromptKind::Read, "read".to_owned(), format!("Read {key}"))
+    }
+
+    /// Returns `action` with what the phrase adds to it, or `None` if it adds nothing.
+    fn offer(&mut self, action: Action) -> Option<Offer> {
+        use Action::{
+            AddReplica, Crash, CutLink, CutOneWay, CutZone, Delete, Destroy, Explain, Freeze, Heal,
+            Inspect, Isolate, LessLatency, MoreLatency, Pick, Promote, Read, RemoveReplica,
+            RepairNow, ReplaceReplica, Restart, SkewClock, Stop, Write, WriteTyped,
+        };
+        if self.unused.is_empty()
+            && action != Restart
+            && (action != Write || self.reading.text.is_empty())
+        {
+            return None;
+        }
+        Some(match action {
+            Write | Read | Delete => self.operation(action),
+            Crash | Stop | Restart | Destroy | Freeze => self.faults(action)?,
+            Isolate | CutLink | CutOneWay | Heal | MoreLatency | LessLatency => {
+                self.network(action)?
+            }
+            AddReplica => self.larger_cluster()?,
+            SkewClock if let Some(amount) = self.take_amount() => self.skew(amount),
+            Pick(_) => {
+                let target = self.take_target();
+                let names = join(self.reading.names.iter().map(|word| &word.text), ", ");
+                let (choice, text) = (ListChoice::At(target, None), format!("Pick {names}."));
+                Ok(self.named_entry(action, target.replica.as_slice(), choice, text))
+            }
+            Explain | Inspect | WriteTyped => {
+                let target = self.take_target();
+                self.action_at(action, target)
+            }
+            // "Delete the data at lima" keeps the replica.
+            RemoveReplica if names_place(self.words) || self.has("value") => return None,
+            RepairNow | Promote | RemoveReplica | ReplaceReplica | SkewClock | CutZone => {
+                let node = self.take(Word::replica)?;
+                self.action_at(action, node.into())
             }
             _ => return None,
-        };
-        let node = self.nodes.first().copied();
-        let place = node.or(self.ui.selection.target());
-        let text =
-            what + &place.map_or_default(|node| format!(" at {}", self.names(&[node]))) + ".";
-        let line = value + &fields;
-        let selection = self.selection_at(node.unwrap_or(self.ui.selection.replica));
-        if let Err(why) = Prompt::new(kind, line.clone()).effects(&selection, self.snapshot) {
-            return Some(Err(refusal(why)));
+        })
+    }
+
+    /// Offers a read, a write or a delete. A client acts at its own replica, unless another is named.
+    fn operation(&mut self, action: Action) -> Offer {
+        let (view, mut target) = (&self.snapshot.view, self.take_target());
+        let level = self.take(|word| (word.kind == WordKind::Level).then_some(&*word.text));
+        let key = target.key.unwrap_or(self.snapshot.focus.key);
+        let value = join(self.reading.text.iter().map(|word| &word.text), " ");
+        let is_sum =
+            self.has("increase") && self.reading.text.iter().all(|it| it.number().is_some());
+        let is_assigned = self.has("set") || self.words.iter().any(|word| word.text == "=");
+        let is_plain = matches!(
+            view.settings.kind(key),
+            ValueKind::Value | ValueKind::Register(_)
+        );
+        if action == Action::Write && if is_plain { is_sum } else { is_assigned } {
+            let what = if is_plain {
+                "can only get a new value"
+            } else {
+                "can only be added to"
+            };
+            return Err(refusal(format!("{} {what}", view.key_name(key))));
         }
-        let choice = match (node, ListChoice::Prompt(kind, line)) {
-            (Some(node), choice) => ListChoice::At(node, Box::new(choice)),
-            (None, choice) => choice,
+        // "Delete ben" and "remove lima from cart" name no place.
+        let is_object = |[verb, word]: &[Word; 2]| {
+            verb.kind == WordKind::Plain
+                && !verb.is_filler()
+                && word.kind != WordKind::Plain
+                && word.key().is_none()
         };
-        Some(Ok(ListEntry::new(choice, label, text)))
+        if action == Action::Delete
+            && self.words.array_windows().any(is_object)
+            && !self.has("level")
+        {
+            return Err(refusal("only a key can be deleted"));
+        }
+        let home = target
+            .client
+            .and_then(|client| self.snapshot.replica_of_client(client));
+        target.replica = target
+            .replica
+            .or(home.filter(|_| !self.ui.selection.is_routed));
+        let client = target.client.take().map(|client| view.names.client(client));
+        let fields = [
+            ("key", Some(view.key_name(key))),
+            ("by", client),
+            ("level", level),
+        ];
+        let arguments = Arguments {
+            words: value,
+            pairs: (fields.into_iter())
+                .filter_map(|(name, text)| Some((name, text?)))
+                .collect(),
+        };
+        operation_entry(action, &arguments, target, self.ui, self.snapshot)
     }
 
     /// Offers a larger cluster for several new replicas, because only one can join at a time.
-    fn larger_cluster(&self) -> Option<Offer> {
-        let count: u16 = self.words.iter().find_map(Word::number)?.parse().ok()?;
+    fn larger_cluster(&mut self) -> Option<Offer> {
+        let count = self.take(|word| word.number()?.parse::<u16>().ok().filter(|it| *it > 0))?;
         let size = self.snapshot.present_replicas().len() + usize::from(count);
         (count > 1).then(|| (self.ui).value_entry(&REPLICAS, size.to_string(), self.snapshot))
     }
 
-    /// Offers to restart the replicas that are not up, unless the selected one is the only one.
-    fn restart_all(&self) -> Option<Offer> {
-        let mut nodes = self.snapshot.present_replicas();
-        nodes.retain(|node| self.snapshot.view.replica(*node).status != NodeStatus::Up);
-        if nodes.iter().all(|node| *node == self.ui.selection.replica) {
-            return None;
-        }
-        Some(self.faults(Action::Restart, &nodes).and_then(|plan| {
-            let text = format!("Restart {}.", self.names(&nodes));
-            self.plan_entry(Action::Restart, &nodes, plan, text)
-        }))
+    fn skew(&mut self, amount: &str) -> Offer {
+        let node = self
+            .take(Word::replica)
+            .unwrap_or(self.ui.selection.replica);
+        let is_behind = self.has("behind") && !amount.starts_with(['+', '-']);
+        let offset = if is_behind {
+            format!("-{amount}")
+        } else {
+            amount.to_owned()
+        };
+        let confirmation = format!("the clock of {} is off by {offset}", self.names(&[node]));
+        let plan = CommandPlan::new(parse_skew(&offset, node).map_err(refusal)?, confirmation);
+        self.plan_entry(Action::SkewClock, &[node], plan)
     }
 
-    fn faults(&self, action: Action, nodes: &[NodeId]) -> Result<CommandPlan, Refusal> {
+    /// Offers a fault of the named replicas, or of all. A restart without a name is for those that
+    /// are down.
+    fn faults(&mut self, action: Action) -> Option<Offer> {
+        let mut nodes = self.take_replicas();
+        if nodes.is_empty()
+            && (self.take(|word| word.is_in("all").then_some(())).is_some()
+                || action == Action::Restart)
+        {
+            nodes = self.snapshot.present_replicas();
+            nodes.retain(|node| {
+                (self.snapshot.view.replica(*node).status == NodeStatus::Up)
+                    != (action == Action::Restart)
+            });
+        }
         let plan = |node: &NodeId| {
-            CommandPlan::node_fault(action, &self.selection_at(*node), self.snapshot)
+            // The key would thaw it.
+            if action == Action::Freeze
+                && self.snapshot.view.replica(*node).status == NodeStatus::Frozen
+            {
+                return Err(refusal(format!(
+                    "{} is frozen already",
+                    self.names(&[*node])
+                )));
+            }
+            CommandPlan::node_fault(action, &selection_at(Some(*node), self.ui), self.snapshot)
         };
-        let plans: Vec<CommandPlan> = nodes.iter().map(plan).collect::<Result<_, _>>()?;
-        Ok(CommandPlan {
-            confirmation: join(plans.iter().map(|plan| &plan.confirmation), "; "),
-            commands: plans.into_iter().flat_map(|plan| plan.commands).collect(),
-        })
+        let plans: Result<Vec<CommandPlan>, _> = nodes.iter().map(plan).collect();
+        (!nodes.is_empty()).then(|| self.plan_entry(action, &nodes, CommandPlan::all_of(plans?)))
     }
 
-    /// Plans a side for each group of names. In "lima from oslo", the others stay with oslo.
-    fn partition(&self) -> Result<CommandPlan, Refusal> {
-        let groups = self.words.split(|word| word.is_one_of(WALLS));
-        let mut groups: Vec<Vec<NodeId>> = groups
-            .map(|words| words.iter().filter_map(Word::replica).collect())
-            .collect();
-        groups.retain(|group| !group.is_empty());
-        if groups.len() > 1 && self.nodes.len() < self.snapshot.present_replicas().len() {
-            groups.pop();
-        }
-        let before = Sides::of(self.snapshot);
-        let sides = (groups.iter()).fold(before.clone(), |sides, group| sides.with_new_side(group));
-        if sides == before {
-            return Err(refusal("the replicas already have these sides"));
-        }
-        CommandPlan::sides(&sides, self.nodes[0], self.snapshot)
+    /// Offers a change of the links of one replica, or of those between several.
+    fn network(&mut self, action: Action) -> Option<Offer> {
+        let (nodes, snapshot) = (self.take_replicas(), self.snapshot);
+        let has_rest = self.has("rest");
+        let ends = if has_rest || nodes.len() == 1 {
+            snapshot.present_replicas()
+        } else {
+            nodes.clone()
+        };
+        let links = PickedLink::between(&nodes, &ends);
+        let plan = match (action, &nodes[..]) {
+            (_, []) => return None,
+            (Action::MoreLatency | Action::LessLatency, [_, _, _, ..]) => Err(refusal(ONE_LINK)),
+            (Action::Heal, _) => CommandPlan::restore_links(&links, snapshot),
+            (Action::MoreLatency, _) => {
+                CommandPlan::links_latency(&links, TurnDirection::Up, snapshot)
+            }
+            (Action::LessLatency, _) => {
+                CommandPlan::links_latency(&links, TurnDirection::Down, snapshot)
+            }
+            (Action::CutOneWay, &[first, _]) => {
+                // In "to lima from oslo", the sender comes last.
+                let mut after_from = self.words.iter().skip_while(|word| !word.is_in("from"));
+                let is_outgoing = after_from
+                    .find_map(Word::replica)
+                    .is_none_or(|node| node == first);
+                let cut = if is_outgoing {
+                    LinkCut::Outgoing
+                } else {
+                    LinkCut::Incoming
+                };
+                CommandPlan::cut_links(&links, cut, snapshot)
+            }
+            (Action::CutOneWay, _) => Err(refusal("name the sender and the receiver")),
+            _ => return Some(self.partition(&nodes, has_rest)),
+        };
+        let named = if action == Action::Heal {
+            &nodes[..]
+        } else {
+            &[]
+        };
+        Some(plan.and_then(|plan| self.plan_entry(action, named, plan)))
     }
 
-    fn cut_link(&self, link: PickedLink) -> Offer {
-        let name = link.name(self.snapshot);
-        if self.snapshot.view.link_cut(link.from, link.to) == LinkCut::Both {
-            return Err(refusal(format!("{name} is already cut")));
+    /// Offers a side for each group of names. If there are groups, and a replica is in none, only the
+    /// links between the groups are cut. Two names are two groups.
+    fn partition(&self, nodes: &[NodeId], has_rest: bool) -> Offer {
+        let groups = self.words.split(|word| word.is_in("wall"));
+        let groups = groups.map(|words| distinct(words.iter().filter_map(Word::replica)));
+        let mut groups: Vec<Vec<NodeId>> = groups.filter(|group| !group.is_empty()).collect();
+        if groups.concat().len() > nodes.len() {
+            return Err(refusal("a replica can be on only one side"));
         }
-        let plan = CommandPlan::toggle_link(link, self.snapshot);
-        self.plan_entry(Action::CutLink, &[], plan, format!("Cut {name}."))
+        if let ([_], &[one, other], false) = (&groups[..], nodes, has_rest) {
+            groups = vec![vec![one], vec![other]];
+        }
+        if groups.len() == 1 && nodes.len() > 2 && !has_rest {
+            return Err(refusal(format!("{ONE_LINK}, or put | between the sides")));
+        }
+        let has_all = nodes.len() == self.snapshot.present_replicas().len();
+        if groups.len() == 1 || has_all || has_rest {
+            let plan = CommandPlan::new_sides(&groups, self.snapshot)?;
+            return self.plan_entry(Action::Isolate, if has_all { &[] } else { nodes }, plan);
+        }
+        let mut links = PickedLink::between(nodes, nodes);
+        links.retain(|link| {
+            !groups
+                .iter()
+                .any(|it| it.contains(&link.from) && it.contains(&link.to))
+        });
+        self.plan_entry(
+            Action::CutLink,
+            &[],
+            CommandPlan::cut_links(&links, LinkCut::Both, self.snapshot)?,
+        )
     }
 
-    /// Changes the latency of the link between two named replicas, or of all links of one.
-    fn turn_links(&self, action: Action) -> Offer {
-        let (direction, verb) = match action {
-            Action::MoreLatency => (TurnDirection::Up, "More"),
-            _ => (TurnDirection::Down, "Less"),
-        };
-        let from = self.nodes[0];
-        let mut ends = self.snapshot.present_replicas();
-        ends.retain(|to| *to != from && (self.nodes.len() == 1 || self.nodes.contains(to)));
-        let links = match ends[..] {
-            [] => return Err(Refusal::SingleReplica),
-            [to] => PickedLink { from, to }.name(self.snapshot),
-            _ if self.nodes.len() == 1 => format!("every link of {}", self.names(&[from])),
-            _ => format!(
-                "the links from {} to {}",
-                self.names(&[from]),
-                self.names(&ends)
-            ),
-        };
-        let mut commands = Vec::new();
-        for to in ends {
-            let plan = CommandPlan::link_latency(PickedLink { from, to }, direction, self.snapshot);
-            commands.extend(plan?.commands);
-        }
-        let text = format!("{verb} latency on {links}");
-        let plan = CommandPlan {
-            commands,
-            confirmation: text.to_lowercase(),
-        };
-        self.plan_entry(action, &[], plan, text + ".")
-    }
-
-    fn plan_entry(
-        &self,
-        action: Action,
-        nodes: &[NodeId],
-        plan: CommandPlan,
-        text: String,
-    ) -> Offer {
+    fn plan_entry(&self, action: Action, nodes: &[NodeId], plan: CommandPlan) -> Offer {
         try_commands(&plan.commands, self.snapshot)?;
+        let text = format!("After Enter: {}.", plan.confirmation);
         let choice = match (nodes, ListChoice::Plan(action, plan)) {
-            (&[node], choice) => ListChoice::At(node, Box::new(choice)),
+            (&[node], choice) => choice.at(node.into()),
             (_, choice) => choice,
         };
         Ok(self.named_entry(action, nodes, choice, text))
     }
 
     /// Offers `action` with its description, in which the replica has its name.
-    fn action_at(&self, action: Action, node: NodeId) -> Offer {
+    fn action_at(&self, action: Action, target: Target) -> Offer {
+        let node = target.replica.unwrap_or(self.ui.selection.replica);
         self.ui.try_action(action, node, self.snapshot)?;
         let doc = keys::entry(action).map_or_default(|entry| {
             (entry.short_docs().next()).unwrap_or_else(|| entry.doc.to_owned())
         });
         let text = doc.replace("the selected replica", &self.names(&[node]));
-        let choice = ListChoice::At(node, Box::new(ListChoice::Action(action)));
-        Ok(self.named_entry(action, &[node], choice, text))
+        let choice = ListChoice::Action(action).at(target);
+        Ok(self.named_entry(action, target.replica.as_slice(), choice, text))
     }
 
     fn named_entry(
@@ -324,23 +416,56 @@ impl Wish<'_> {
         choice: ListChoice,
         text: String,
     ) -> ListEntry {
-        let name = keys::entry(action).map_or("", |entry| entry.name);
-        let label = format!("{name} {}", self.names(nodes));
+        let label = format!("{} {}", keys::name_of(action), self.names(nodes));
         ListEntry::new(choice, label.trim_end(), text)
     }
 
     fn names(&self, nodes: &[NodeId]) -> String {
-        join(
-            nodes
-                .iter()
-                .map(|node| self.snapshot.view.replica_name(*node)),
-            ", ",
-        )
+        let view = &self.snapshot.view;
+        join(nodes.iter().map(|node| view.replica_name(*node)), ", ")
     }
+}
 
-    fn selection_at(&self, node: NodeId) -> Selection {
-        let mut selection = self.ui.selection.clone();
-        selection.replica = node;
-        selection
+pub(super) fn wait_entry(time: &str) -> Offer {
+    let span = parse_duration(time, "wait 3s").map_err(refusal)?;
+    Ok(ListEntry::new(
+        ListChoice::Wait(span),
+        "wait",
+        format!("Let {span} pass."),
+    ))
+}
+
+/// Offers a read, a write or a delete with the fields of the prompt.
+pub(super) fn operation_entry(
+    action: Action,
+    arguments: &Arguments<'_>,
+    target: Target,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) -> Offer {
+    if let Some(why) = program_obstacle(action, snapshot) {
+        return Err(refusal(why));
     }
+    let commands = arguments.commands(action, &selection_at(target.replica, ui), snapshot);
+    let commands = commands.map_err(refusal)?;
+    let text = operation_text(&commands, &arguments.words, snapshot);
+    let place = target
+        .replica
+        .map_or("", |node| snapshot.view.replica_name(node));
+    let subject = if arguments.words.is_empty() {
+        place
+    } else {
+        &arguments.words
+    };
+    let label = format!("{} {subject}", keys::name_of(action));
+    let choice = ListChoice::Submit(action, commands).at(target);
+    Ok(ListEntry::new(choice, label.trim_end(), text))
+}
+
+/// Returns the selection as it is once the user has named a replica.
+fn selection_at(node: Option<NodeId>, ui: &Ui) -> Selection {
+    let mut selection = ui.selection.clone();
+    selection.replica = node.unwrap_or(selection.replica);
+    selection.is_routed &= node.is_none();
+    selection
 }

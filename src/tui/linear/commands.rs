@@ -1,17 +1,15 @@
-//! Parses a typed line.
+//! Finds the words that only line mode has. Every other line goes to the reader of `:`.
 
 use laggard_live::Snapshot;
-use laggard_preset::problem::{nearest, quoted};
-use laggard_preset::settings::{ValueError, parse_duration};
-use laggard_sim::units::normalized;
-use laggard_sim::{NodeId, SimDuration};
+use laggard_sim::NodeId;
 use strum::VariantArray;
 use thiserror::Error;
 
-use super::{output::LineOutput, state::describe_replicas};
+use super::output::LineOutput;
 use crate::tui::{
-    keys::{self, Action, ActionGroup, KeymapLayer, TABLE},
-    state::{ListChoice, ListEntry, RowChange, SettingRow, Ui, find_replica, search},
+    keys::{self, Action, ActionGroup, KeymapLayer},
+    phrases::{Word, names_place, split_words},
+    state::{ListChoice, ListEntry, SettingRow, find_replica},
 };
 
 #[derive(Debug, PartialEq, Eq)]
@@ -21,9 +19,8 @@ pub(super) enum ReplCommand<'a> {
     Search(&'a str),
     Settings,
     Quit,
-    Wait(SimDuration),
-    RunUntil(&'a str),
-    Set(&'a str),
+    /// A line that means what it means after `:`.
+    Phrase(String),
     /// Lists the verdicts, or chooses the one that these words name.
     Verdicts(&'a str),
     Pick(NodeId),
@@ -37,8 +34,6 @@ pub(super) enum ReplCommand<'a> {
 /// The reason why a line cannot be executed. Each message says what to type instead.
 #[derive(Debug, PartialEq, Eq, Error)]
 pub(super) enum LineError {
-    #[error(transparent)]
-    Value(#[from] ValueError),
     #[error(
         "a question is open: a lowercase letter marks an answer, n continues, status repeats it, \
          close leaves it"
@@ -48,31 +43,10 @@ pub(super) enum LineError {
     NoQuestion,
     #[error("wait takes a time: wait 3s, wait 250ms")]
     MissingTime,
-    #[error("run until what? run until converged; run until lists them")]
-    MissingCondition,
-    #[error("nothing is called {}: help lists the commands", quoted(.word))]
-    UnknownWord { word: String },
-    #[error("nothing is called {}: did you mean {nearest}? help lists the commands", quoted(.word))]
-    MisspelledWord { word: String, nearest: String },
-    #[error("no replica is called {}; {replicas}", quoted(.name))]
-    UnknownReplica { name: String, replicas: String },
-    #[error("no replica is called {}: did you mean {nearest}?", quoted(.name))]
-    MisspelledReplica { name: String, nearest: String },
     #[error("{action}: time stands still here; wait 3s, step or run until converged advances it")]
     NeedsClock { action: &'static str },
     #[error("{action} works only on the screen; help lists the commands here")]
     NeedsScreen { action: &'static str },
-    #[error(
-        "set takes a setting and a value, such as set loss 5% or set read repair next; settings lists them"
-    )]
-    UnknownSetting,
-    #[error("{setting}: {reason}")]
-    MissingSetting {
-        setting: &'static str,
-        reason: String,
-    },
-    #[error("{setting} already has that value")]
-    SameValue { setting: &'static str },
 }
 
 /// `help WORDS` prints at most this many results.
@@ -117,14 +91,9 @@ const COMMANDS: [(&str, &str); 10] = [
 
 impl<'a> ReplCommand<'a> {
     pub(super) fn parse(line: &'a str, layer: KeymapLayer, snapshot: &Snapshot) -> Self {
-        match Self::parse_any(line, layer, snapshot).unwrap_or_else(Self::Invalid) {
+        match Self::parse_any(line, layer, snapshot) {
             // A question asks what happens next, so the run must not change before it is answered.
-            Self::Wait(_)
-            | Self::RunUntil(_)
-            | Self::Set(_)
-            | Self::Pick(_)
-            | Self::Why(_)
-            | Self::Verdicts(_)
+            Self::Phrase(_) | Self::Pick(_) | Self::Why(_) | Self::Verdicts(_)
                 if is_question(layer) =>
             {
                 Self::Invalid(LineError::QuestionPending)
@@ -133,146 +102,91 @@ impl<'a> ReplCommand<'a> {
         }
     }
 
-    fn parse_any(
-        line: &'a str,
-        layer: KeymapLayer,
-        snapshot: &Snapshot,
-    ) -> Result<Self, LineError> {
+    fn parse_any(line: &'a str, layer: KeymapLayer, snapshot: &Snapshot) -> Self {
         let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let rest = rest.trim();
-        Ok(match (first, rest) {
+        match (first, rest) {
             ("status", "") => Self::Status,
             ("help" | "?", "") => Self::Help,
             ("help" | "?", text) => Self::Search(text),
             ("settings" | "K", "") => Self::Settings,
             ("quit" | "exit" | "q", "") => Self::Quit,
             ("verdicts" | ":verdicts", words) => Self::Verdicts(words),
-            ("set", setting) => Self::Set(setting),
-            ("wait", "") => return Err(LineError::MissingTime),
-            ("wait", time) => Self::Wait(parse_duration(time, "wait 3s")?),
-            ("run", "until") => Self::RunUntil(""),
-            ("run", words) => {
-                let condition = words
-                    .strip_prefix("until ")
-                    .ok_or(LineError::MissingCondition)?;
-                Self::RunUntil(condition.trim())
-            }
+            ("wait", "") => Self::Invalid(LineError::MissingTime),
             ("back", "") => Self::Act(Action::StepBack, ""),
             ("why", "") => Self::Why(None),
-            ("why", name) => Self::Why(Some(replica_named(snapshot, name)?)),
-            ("pick", name) => Self::Pick(replica_named(snapshot, name)?),
+            ("why", name) if let Some(node) = find_replica(snapshot, name) => Self::Why(Some(node)),
+            ("pick", name) if let Some(node) = find_replica(snapshot, name) => Self::Pick(node),
             _ => {
                 // A key takes precedence over the name of a replica: `c` crashes, even if a replica
                 // is called c.
                 let action = keys::named(first).or_else(|| keys::action_of_key(layer, first));
                 match (action, find_replica(snapshot, line)) {
-                    (Some(action), _) => Self::Act(action, rest),
+                    (Some(action), _) => Self::with_words(action, rest, line, snapshot),
                     (None, Some(node)) => Self::Pick(node),
-                    (None, None) if is_question(layer) => return Err(LineError::QuestionPending),
-                    (None, None) => return Err(unknown_word(first)),
+                    (None, None) => Self::Phrase(line.strip_prefix(':').unwrap_or(line).into()),
                 }
             }
-        })
+        }
+    }
+
+    /// Returns the command for a `line` that begins with the key or the name of `action`.
+    fn with_words(action: Action, rest: &'a str, line: &str, snapshot: &Snapshot) -> Self {
+        use Action::{
+            Branches, CopyCommand, Messages, OpenPreset, Promote, Read, RepairNow, Write,
+            WriteTyped,
+        };
+        let words = || split_words(rest, NodeId(0), snapshot);
+        let is_assignment = |words: &[Word]| matches!(words, [key, sign, ..] if key.key().is_some() && sign.text == "=");
+        let is_replica = find_replica(snapshot, rest).is_some();
+        let named = |action| Self::Phrase(format!("{} {rest}", keys::name_of(action)));
+        match action {
+            _ if rest.is_empty() => Self::Act(action, rest),
+            _ if rest.starts_with("= ")
+                || SettingRow::every().any(|row| line.starts_with(&format!("{} ", row.name()))) =>
+            {
+                Self::Phrase(line.into())
+            }
+            // The words of a write are its value, unless they say where it goes.
+            Write | WriteTyped => {
+                let is_phrase = names_place(&words()) || is_assignment(&words());
+                let is_literal = line.starts_with(keys::name_of(WriteTyped)) || !is_phrase;
+                if is_literal {
+                    Self::Act(WriteTyped, rest)
+                } else {
+                    named(Write)
+                }
+            }
+            Messages | OpenPreset | Branches | CopyCommand => Self::Act(action, rest),
+            Promote | RepairNow
+                if opens_list(action, snapshot) && !words().first().is_some_and(Word::is_name) =>
+            {
+                Self::Act(action, rest)
+            }
+            _ if action == Read
+                || is_replica
+                    && keys::entry(action).is_some_and(|it| {
+                        !matches!(it.group, ActionGroup::Time | ActionGroup::Move)
+                    }) =>
+            {
+                named(action)
+            }
+            _ => Self::Phrase(line.strip_prefix(':').unwrap_or(line).into()),
+        }
+    }
+}
+
+/// Returns true if a promotion has several methods, or a repair several tasks.
+fn opens_list(action: Action, snapshot: &Snapshot) -> bool {
+    let settings = &snapshot.view.settings;
+    match action {
+        Action::Promote => settings.primary().is_some_and(|it| it.monitors().is_some()),
+        _ => settings.sql().is_some(),
     }
 }
 
 fn is_question(layer: KeymapLayer) -> bool {
     matches!(layer, KeymapLayer::Question | KeymapLayer::RemoteQuestion)
-}
-
-fn unknown_word(word: &str) -> LineError {
-    let commands = COMMANDS
-        .iter()
-        .filter_map(|(usage, _)| usage.split(' ').next());
-    let usable = TABLE
-        .iter()
-        .filter(|entry| why_unavailable(entry.action, KeymapLayer::Main).is_none());
-    let names = commands.chain(usable.map(|entry| entry.name));
-    let aliased = TABLE
-        .iter()
-        .find(|entry| entry.aliases.split_whitespace().any(|alias| alias == word));
-    match aliased
-        .map(|entry| entry.name)
-        .or_else(|| nearest(word, names))
-    {
-        Some(nearest) => LineError::MisspelledWord {
-            word: word.into(),
-            nearest: nearest.into(),
-        },
-        None => LineError::UnknownWord { word: word.into() },
-    }
-}
-
-pub(super) fn replica_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, LineError> {
-    if let Some(node) = find_replica(snapshot, name) {
-        return Ok(node);
-    }
-    let names = snapshot.view.replicas.iter().map(|replica| &*replica.name);
-    Err(match nearest(name, names) {
-        Some(nearest) => LineError::MisspelledReplica {
-            name: name.into(),
-            nearest: nearest.into(),
-        },
-        None => LineError::UnknownReplica {
-            name: name.into(),
-            replicas: describe_replicas(snapshot),
-        },
-    })
-}
-
-/// Parses the words after `set`: the name of a setting, and then a value or `next`.
-pub(super) fn parse_setting_change(
-    words: &str,
-    ui: &Ui,
-    snapshot: &Snapshot,
-) -> Result<RowChange, LineError> {
-    let (row, value) = split_setting(words, snapshot).ok_or(LineError::UnknownSetting)?;
-    let setting = row.name();
-    if let Err(why) = row.check(snapshot) {
-        let reason = why.to_string();
-        return Err(LineError::MissingSetting { setting, reason });
-    }
-
-    let choices = ui.setting_choices(row, snapshot);
-    let chosen = if value == "next" {
-        let current = choices.iter().position(|choice| choice.change.is_none());
-        current
-            .and_then(|index| choices.get(index + 1))
-            .or(choices.first())
-    } else {
-        choices
-            .iter()
-            .find(|choice| normalized(&choice.label) == normalized(value))
-    };
-    if let Some(choice) = chosen {
-        return choice
-            .change
-            .clone()
-            .ok_or(LineError::SameValue { setting });
-    }
-    if let SettingRow::Run(setting) = row
-        && let Some(parser) = setting.parser
-    {
-        return Ok((parser.parse)(value, snapshot.setting_context())?.into());
-    }
-    let known = choices.into_iter().map(|choice| choice.label).collect();
-    Err(ValueError::UnknownChoice { known }.into())
-}
-
-/// Returns the setting whose label or key begins `words`, and the rest. The longest name wins, then
-/// a label, and then a setting that this run has.
-fn split_setting<'a>(words: &'a str, snapshot: &Snapshot) -> Option<(SettingRow, &'a str)> {
-    let labels = SettingRow::every().map(|row| (row, row.name()));
-    let keys = SettingRow::every().filter_map(|row| Some((row, row.key()?)));
-    let begins_words = |name: &str| {
-        let rest = words.strip_prefix(name);
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
-    };
-    let (row, name) = labels
-        .chain(keys)
-        .filter(|(_, name)| begins_words(name))
-        .max_by_key(|(row, name)| (name.len(), row.name() == *name, row.check(snapshot).is_ok()))?;
-    Some((row, words[name.len()..].trim()))
 }
 
 /// Names the replicas that need `pick`, because their names are keys or commands.
@@ -340,12 +254,31 @@ pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<Line
     }
 }
 
+/// Returns what to say in place of choosing `entry`, if that is refused or needs a screen.
+pub(super) fn why_entry_unavailable(entry: &ListEntry) -> Option<String> {
+    use ListChoice::{Game, Group, Motion, Mouse, Picture, Remote, Replay, Setting, Theme, View};
+    match &entry.choice {
+        ListChoice::Refused(why) => Some(why.to_string()),
+        ListChoice::Action(Action::Settings | Action::Help) => {
+            Some(format!("Type: {}", entry.label))
+        }
+        Setting(row) if *row != SettingRow::Theme => Some(format!(
+            "{} needs a value: set {0} next changes it, and settings lists it",
+            row.name()
+        )),
+        Group(_) => Some("open-preset lists the presets and the lessons".into()),
+        Game | Motion(_) | Mouse(_) | Picture(_) | Remote(_) | Replay | Setting(_) | Theme(_)
+        | View(_) => Some(format!("{} works only on the screen", entry.label)),
+        choice => Some(why_unavailable(choice.action()?, KeymapLayer::Main)?.to_string()),
+    }
+}
+
 pub(super) fn print_help(say: LineOutput<'_>) {
     for (usage, doc) in COMMANDS {
         say(&format!("{usage}: {doc}"));
     }
     say(
-        "Every other line is an action of the screen, by its key or its name, followed by its arguments:",
+        "Any other line is a phrase such as crash lima or W=2, or one of these actions, by its key or its name:",
     );
     for &group in ActionGroup::VARIANTS {
         let layer = if group == ActionGroup::Question {
@@ -366,17 +299,12 @@ pub(super) fn print_help(say: LineOutput<'_>) {
     }
 }
 
-/// Prints the best entries of the index for `text`, each with the line that leads there.
-pub(super) fn print_results(index: &[ListEntry], text: &str, say: LineOutput<'_>) {
-    let results = search(index, text)
-        .into_iter()
-        .filter_map(|at| describe_result(&index[at]));
+/// Prints the first of the entries that a search has `found`, each with the line that leads there.
+pub(super) fn print_results(index: &[ListEntry], found: &[usize], say: LineOutput<'_>) {
+    let results = found.iter().filter_map(|at| describe_result(&index[*at]));
     let lines: Vec<String> = results.take(MAX_RESULTS).collect();
     if lines.is_empty() {
-        say(&format!(
-            "nothing matches {}: help lists the commands",
-            quoted(text)
-        ));
+        say("No command resembles these words: help lists the commands.");
     }
     for line in lines {
         say(&line);

@@ -12,23 +12,16 @@ use std::{cell::Cell, mem, sync::Arc};
 
 use laggard_explain::EventCategory;
 use laggard_live::{Laboratory, LaboratoryRequest, RequestResult, Snapshot};
-use laggard_preset::settings::Restart;
 use laggard_run::{CommandSource, check::Verdict};
 
-use super::{
-    commands::parse_setting_change,
-    output::LineOutput,
-    state::{Repl, print_target},
-};
+use super::{output::LineOutput, state::Repl};
 use crate::{
     course::lessons::lesson_name,
     presets::find_in_place_of,
     tui::{
         keys::Action,
-        settings::{RestartPlan, with_clients},
         state::{
-            Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, RowChange,
-            SidePanel, SummaryPage, search, stop_entries, stop_request,
+            Effect, FilterList, ListEntry, Overlay, SidePanel, SummaryPage, search, stop_entries,
         },
     },
 };
@@ -129,20 +122,6 @@ impl Repl {
         let explanation = self.snapshot().diagnosis.explanation.clone();
         say(&explanation.lines.join("\n"));
         self.run_request(LaboratoryRequest::Explain(None), say);
-    }
-
-    /// Handles `text` as if the user had typed it into a prompt on the screen and pressed Enter.
-    pub(super) fn accept(
-        &mut self,
-        kind: PromptKind,
-        text: &str,
-        snapshot: &Snapshot,
-        say: LineOutput<'_>,
-    ) {
-        match Prompt::new(kind, text.into()).effects(&self.ui.selection, snapshot) {
-            Ok(effects) => self.run_effects(effects, say),
-            Err(error) => say(&error.to_string()),
-        }
     }
 
     /// Steps to the next event that is printed.
@@ -269,54 +248,16 @@ impl Repl {
         self.run_effects(effects, say);
     }
 
-    pub(super) fn run_until(&mut self, condition: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
-        // A condition such as `lima holds green` is in no list, so the prompt parses it.
-        if [" holds ", " lacks "]
-            .iter()
-            .any(|verb| condition.contains(verb))
-        {
-            return self.accept(PromptKind::Until, condition, snapshot, say);
-        }
-        let mut entries = stop_entries(&self.ui.selection, snapshot);
-        // The entry that keeps anomalies from stopping the clock is no condition.
-        entries.retain(|entry| matches!(entry.choice, ListChoice::Until(Some(_))));
-        let list = FilterList::new(entries);
-        if let Some(index) = find_entry(&list, condition, "run until", say)
-            && let ListChoice::Until(condition) = &list.entries[index].choice
-        {
-            self.handle_request(stop_request(condition.clone()), say);
-        }
-    }
-
-    /// Changes a setting. `words` is the line after `set`, such as `loss 5%` or `read repair next`.
-    pub(super) fn change_setting(&mut self, words: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
-        let commands = match parse_setting_change(words, &self.ui, snapshot) {
-            Ok(RowChange::Command(command)) => with_clients(&command, snapshot),
-            Ok(RowChange::Members(plan)) => plan.commands,
-            Ok(RowChange::Restart(restart)) => return self.restart(&restart, snapshot, say),
-            Ok(RowChange::Theme(_)) => return say("a theme works only on the screen"),
-            Ok(RowChange::ToggleTarget) => {
-                self.ui.selection.is_routed = !self.ui.selection.is_routed;
-                return print_target(&self.ui, snapshot, say);
-            }
-            Err(error) => return say(&error.to_string()),
-        };
-        self.handle_request(
-            LaboratoryRequest::Execute(commands, CommandSource::Program),
-            say,
-        );
-    }
-
-    fn restart(&mut self, restart: &Restart, snapshot: &Snapshot, say: LineOutput<'_>) {
-        match RestartPlan::new(restart, snapshot, CommandSource::Program) {
-            Ok(plan) => {
-                self.ui.remember_run(snapshot);
-                self.ui.reset();
-                self.handle_request(LaboratoryRequest::Restart(plan.run), say);
-                self.run_request(LaboratoryRequest::LeaveSettings { back_to: None }, say);
-                say(&plan.confirmation);
-            }
-            Err(error) => say(&error.to_string()),
+    /// Runs until the listed condition that `words` name, or else lists the conditions.
+    pub(super) fn choose_condition(
+        &mut self,
+        words: &str,
+        snapshot: &Snapshot,
+        say: LineOutput<'_>,
+    ) {
+        let list = FilterList::new(stop_entries(&self.ui.selection, snapshot));
+        if let Some(index) = find_entry(&list, words, "run until", say) {
+            self.run_entry(list.entries[index].clone(), snapshot, say);
         }
     }
 }
@@ -360,10 +301,10 @@ fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
 
 /// Returns true if the request may move the run in time, so that the answer must give the time.
 fn changes_time(request: &LaboratoryRequest) -> bool {
-    use LaboratoryRequest::{Comparison, Execute, Load, Redo, Restart, Undo};
+    use LaboratoryRequest::{Comparison, Execute, LeaveSettings, Load, Redo, Restart, Undo};
     !matches!(
         request,
-        Execute(..) | Undo | Redo | Comparison(_) | Load(..) | Restart(_)
+        Execute(..) | Undo | Redo | Comparison(_) | Load(..) | Restart(_) | LeaveSettings { .. }
     )
 }
 

@@ -18,7 +18,7 @@ use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
 use super::{cache::cache_steps, contents::kept_losers, holder::Holder, output::LineOutput};
 use crate::tui::{
     files::unsaved::{UnsavedWork, WorkSaver},
-    state::{SettingRow, Ui, client_context, describe_tally, staleness_prediction},
+    state::{ListEntry, SettingRow, Ui, client_context, describe_tally, staleness_prediction},
 };
 
 /// A session in which typed lines are answered with sentences.
@@ -31,6 +31,8 @@ pub struct Repl {
     pub(super) reported_step: u64,
     /// The index of the script's next step at the time its text was last printed.
     pub(super) reported_script_step: usize,
+    /// The index of the search, if the last line has needed it and has changed nothing.
+    pub(super) index: Option<Vec<ListEntry>>,
 }
 
 impl Repl {
@@ -49,6 +51,7 @@ impl Repl {
             saver: WorkSaver::default(),
             reported_step: 0,
             reported_script_step: 0,
+            index: None,
         }
     }
 
@@ -106,7 +109,7 @@ pub(super) fn print_session(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
     print_target(ui, snapshot, say);
 }
 
-pub(super) fn print_target(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
+fn print_target(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
     let row = SettingRow::Target;
     let choices = ui.setting_choices(row, snapshot);
     if let Some(current) = choices.iter().find(|choice| choice.change.is_none()) {

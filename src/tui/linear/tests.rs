@@ -1,5 +1,7 @@
 //! The same typed lines always get the same answers, and the answers are plain text.
 
+mod typed_lines;
+
 use std::{ops::ControlFlow, sync::Arc};
 
 use laggard_sim::{Seed, scenario::Scenario};
@@ -54,7 +56,7 @@ run until ams holds green
 run until nyc holds puce
 back
 to-latest
-to-start
+start-ov
 start-over
 undo
 messages
@@ -79,7 +81,7 @@ fn a_setting_of_the_design_begins_a_new_run() {
     let text = transcript(scenario, lines);
     let mut rest = text.as_str();
     for expected in [
-        "type one of these: leaderless, primary, chain",
+        "leaderless",
         "a new run with a primary",
         "green",
         "replication: primary.",
@@ -205,7 +207,7 @@ fn every_key_of_the_laboratory_is_understood() {
             };
             if !["quit", "save"].contains(&entry.name) {
                 let output = transcript(favourite_colour(3), &key);
-                assert!(!output.contains("nothing is called"), "{key}: {output}");
+                assert!(!output.contains("is not understood"), "{key}: {output}");
             }
         }
     }
@@ -282,6 +284,8 @@ fn time_runs_until_a_replica_holds_the_value_that_was_typed() {
         ("lon still holds green", "holds or lacks"),
         ("lon holds key=user123", "for example: lon holds green"),
         ("lon holds green key=cart", "no key cart"),
+        ("lon holds green kye=cart", "no field kye="),
+        ("lon holds green key=user123 key=user123", "given twice"),
     ] {
         let text = transcript(favourite_colour(3), &format!("w\nrun until {condition}"));
         assert!(text.contains(answer), "{text}");

@@ -81,7 +81,7 @@ fn label(kind: PromptKind, selection: &Selection, snapshot: &Snapshot) -> String
         }
         PromptKind::Write | PromptKind::Read => format!("{} {key} at {replica}", kind.label()),
         PromptKind::Clock => format!("{} of {replica}", kind.label()),
-        PromptKind::Setting(_) | PromptKind::Filter | PromptKind::Until => kind.label().to_owned(),
+        PromptKind::Setting(_) | PromptKind::Filter => kind.label().to_owned(),
     }
 }
 

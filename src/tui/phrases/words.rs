@@ -1,23 +1,9 @@
-//! Splits a phrase into words, and finds those that are numbers or name a part of the run.
+//! Splits a phrase into words, and finds those that are amounts or name a part of the run.
 
 use laggard_live::Snapshot;
-use laggard_sim::{NodeId, protocol::ReplicaRole};
+use laggard_sim::{ClientId, KeyId, NodeId, action::ConsistencyLevel, protocol::ReplicaRole};
 
-use super::{Stems, VOCABULARY};
-use crate::tui::word_search::stem;
-
-const NUMBERS: [&str; 13] = [
-    "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten",
-    "eleven", "twelve",
-];
-const ORDINALS: [&str; 5] = ["first", "second", "third", "fourth", "fifth"];
-/// Each unit as a preset writes it, and its other spellings.
-const UNITS: [(&str, &str); 4] = [
-    ("ms", "ms msec millis millisecond milliseconds"),
-    ("s", "s sec secs second seconds"),
-    ("m", "min mins minute minutes"),
-    ("%", "% percent pct"),
-];
+use crate::tui::vocabulary::{Stems, VOCABULARY, group, stem};
 
 #[derive(Debug, Clone)]
 pub(crate) struct Word {
@@ -30,12 +16,14 @@ pub(crate) struct Word {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum WordKind {
     Plain,
+    /// A value, whatever it says, because it is in quotes or is assigned to a key.
+    Text,
     /// A number in digits, with its unit, such as `2s` for "two seconds".
     Number(String),
+    Level,
     Replica(NodeId),
-    /// A key or a client, by its name in the run.
-    Key(String),
-    Client(String),
+    Key(KeyId),
+    Client(ClientId),
 }
 
 impl Word {
@@ -61,84 +49,119 @@ impl Word {
         }
     }
 
+    pub(crate) fn key(&self) -> Option<KeyId> {
+        match self.kind {
+            WordKind::Key(key) => Some(key),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn client(&self) -> Option<ClientId> {
+        match self.kind {
+            WordKind::Client(client) => Some(client),
+            _ => None,
+        }
+    }
+
+    /// Returns true for a replica, a key or a client.
+    pub(crate) fn is_name(&self) -> bool {
+        use WordKind::{Client, Key, Replica};
+        matches!(self.kind, Replica(_) | Key(_) | Client(_))
+    }
+
     pub(crate) fn is_filler(&self) -> bool {
-        self.kind == WordKind::Plain && self.is_among(&VOCABULARY.fillers)
+        self.kind == WordKind::Plain && self.is_in("filler")
     }
 
-    /// Returns true if the word is one of `words`, which stand between blanks.
-    pub(crate) fn is_one_of(&self, words: &str) -> bool {
-        (words.split(' ')).any(|word| word.eq_ignore_ascii_case(&self.text))
-    }
-
-    pub(super) fn is_neutral(&self) -> bool {
-        !matches!(self.kind, WordKind::Plain | WordKind::Number(_))
-            || self.is_among(&VOCABULARY.neutral)
-    }
-
-    pub(crate) fn is_in_group(&self, group: &str) -> bool {
-        self.is_among(&VOCABULARY.groups[group])
+    pub(crate) fn is_in(&self, name: &str) -> bool {
+        self.is_among(group(name))
     }
 
     pub(super) fn is_among(&self, stems: &Stems) -> bool {
-        let symbol = match self.kind {
-            WordKind::Number(_) => "#",
-            WordKind::Replica(_) => "@",
-            WordKind::Key(_) => "$",
-            WordKind::Plain | WordKind::Client(_) => "",
-        };
-        stems.contains(symbol) || stems.contains(&self.stem)
+        self.kind != WordKind::Text && stems.contains(&self.stem)
+    }
+
+    pub(super) fn has_symbol_in(&self, stems: &Stems) -> bool {
+        match &self.kind {
+            WordKind::Number(_) => stems.contains("#"),
+            WordKind::Replica(_) => stems.contains("@"),
+            WordKind::Key(_) => stems.contains("$"),
+            WordKind::Client(_) => stems.contains("&"),
+            WordKind::Plain | WordKind::Text | WordKind::Level => false,
+        }
     }
 }
 
 /// Returns the words of `text`. "Another replica" is the one after the `selected` one.
 pub(crate) fn split_words(text: &str, selected: NodeId, snapshot: &Snapshot) -> Vec<Word> {
-    let mut words = plain_words(text, snapshot);
+    let mut words = Vec::new();
+    for (part, is_quoted) in text
+        .split(['"', '“', '”'])
+        .zip([false, true].into_iter().cycle())
+    {
+        if is_quoted {
+            words.push(Word {
+                kind: WordKind::Text,
+                ..Word::new(part)
+            });
+        } else {
+            push_plain_words(part, &mut words, snapshot);
+        }
+    }
+    words.retain(|word| !word.text.is_empty());
+    // "What if" asks for a fault, and not for a definition.
+    if let Some(at) = words.iter().position(|word| word.is_in("if"))
+        && words[0].is_in("what")
+    {
+        words.drain(..=at);
+    }
+    // "Is lima down?" asks for an explanation, and not for a fault.
+    if words.first().is_some_and(|word| word.is_in("question")) {
+        words.insert(0, Word::new(&VOCABULARY.rewrites["?"]));
+    }
     join_numbers(&mut words);
     for at in 0..words.len() {
-        let node = named_replica(&words, at, snapshot)
-            .or_else(|| counted_replica(&words, at, selected, snapshot));
-        if let Some(kind) =
-            (node.map(WordKind::Replica)).or_else(|| other_name(&words[at], snapshot))
-        {
+        if let Some(kind) = kind_at(&words, at, selected, snapshot) {
             words[at].kind = kind;
         }
     }
     words
 }
 
-fn plain_words(text: &str, snapshot: &Snapshot) -> Vec<Word> {
+/// Returns true if a name or a level follows a word such as "at", so that the words are no mere value.
+pub(crate) fn names_place(words: &[Word]) -> bool {
+    let is_place = |[before, word]: &[Word; 2]| {
+        ["place", "to", "with"].iter().any(|it| before.is_in(it))
+            && (word.is_name() || word.kind == WordKind::Level)
+    };
+    words.array_windows().any(is_place)
+}
+
+fn push_plain_words(text: &str, words: &mut Vec<Word>, snapshot: &Snapshot) {
     let text = (text.replace('’', "'").replace('=', " = ")).replace('|', " / ");
-    let mut words = Vec::new();
-    for typed in text.split([' ', ',', ';', '>']) {
-        let typed = typed.trim_matches(['"', '\'', '?', '!', '.', ':', '(', ')']);
+    let is_name = |text: &str| name_of(&Word::new(text), snapshot).is_some();
+    let text = text.replace([',', ';'], " , ");
+    for typed in text.split([' ', '\t', '>']) {
+        let typed = typed.trim_matches(['\'', '?', '!', '.', ':', '(', ')', '@']);
         let lower = typed.to_lowercase();
-        let first_part = lower.split(['-', '+']).next().unwrap_or_default();
+        let ending = lower.find('\'').map_or(&*lower, |at| &lower[at..]);
+        let parts = typed.split(['-', '–', '+', '/']);
+        let first = parts.clone().next().unwrap_or_default();
         // "cut-link" and "oslo-lima" are two words each, but a name or a value keeps its hyphens.
-        let names = &snapshot.view.names;
-        let is_name =
-            names.node_named(&lower).is_some() || other_name(&Word::new(typed), snapshot).is_some();
-        let is_compound = first_part.len() < lower.len()
-            && !is_name
-            && (words.is_empty() || names.node_named(first_part).is_some());
-        if lower.ends_with("n't") || ["dont", "cant", "cannot", "isnt", "didnt"].contains(&&*lower)
-        {
-            words.push(Word::new("not"));
+        let is_compound = (1..typed.len()).contains(&first.len())
+            && !is_name(typed)
+            && (words.is_empty() || is_name(first));
+        if let Some(rewritten) = VOCABULARY.rewrites.get(ending) {
+            let start = typed.split_once('\'').map_or("", |(start, _)| start);
+            words.extend(rewritten.replace('_', start).split(' ').map(Word::new));
+        } else if is_compound && typed.contains('/') {
+            push_plain_words(&typed.replace('/', " / "), words, snapshot);
         } else if is_compound {
-            words.extend(typed.split(['-', '+']).map(Word::new));
-        } else if let Some((word, "s" | "m" | "re" | "d" | "ll" | "ve")) = typed.split_once('\'') {
-            words.extend([word, "is"].map(Word::new));
-        } else {
+            words.extend(parts.map(Word::new));
+        } else if !typed.is_empty() {
             words.push(Word::new(typed));
         }
     }
-    words.retain(|word| !word.text.is_empty());
-    // "What if" asks for a fault, and not for a definition.
-    if let Some(at) = words.iter().position(|word| word.is_one_of("if"))
-        && words[0].is_one_of("what")
-    {
-        words.drain(..at);
-    }
-    words
 }
 
 /// Marks the numbers, and makes one word of a number and its unit.
@@ -147,11 +170,13 @@ fn join_numbers(words: &mut Vec<Word>) {
     while at < words.len() {
         let text = words[at].text.to_lowercase();
         let unit = words.get(at + 1).and_then(|next| unit_named(&next.text));
-        let number = match NUMBERS.iter().position(|name| *name == text) {
+        let unsigned = text.trim_start_matches(['+', '-']);
+        let number = match VOCABULARY.numbers.iter().position(|name| *name == text) {
+            _ if words[at].kind == WordKind::Text => None,
             // Without a unit, "one" is an article, as in "crash one node".
             Some(1) if unit.is_none() => None,
             Some(number) => Some(number.to_string()),
-            None if text.starts_with(|c: char| c.is_ascii_digit()) => {
+            None if unsigned.starts_with(|c: char| c.is_ascii_digit()) => {
                 let (digits, rest) = text.split_at(text.find(char::is_alphabetic).unwrap_or(0));
                 Some(unit_named(rest).map_or(text.clone(), |unit| format!("{digits}{unit}")))
             }
@@ -170,30 +195,73 @@ fn join_numbers(words: &mut Vec<Word>) {
 }
 
 fn unit_named(text: &str) -> Option<&'static str> {
-    let word = Word::new(text);
-    let found = UNITS.iter().find(|(_, names)| word.is_one_of(names));
-    found.map(|(unit, _)| *unit)
+    let mut units = VOCABULARY.units.iter();
+    Some(
+        units
+            .find(|(_, names)| names.contains(&text.to_lowercase()))?
+            .0,
+    )
 }
 
-/// Returns the replica that has the word at `at` as its name or its role.
-fn named_replica(words: &[Word], at: usize, snapshot: &Snapshot) -> Option<NodeId> {
-    let word = &words[at];
-    // A replica may be called "a" or "us".
-    if word.is_filler() && at + 1 < words.len() {
+/// Returns what the word at `at` stands for, if it is more than a plain word or a number. The words
+/// before it have their kinds already.
+fn kind_at(words: &[Word], at: usize, selected: NodeId, snapshot: &Snapshot) -> Option<WordKind> {
+    let (before, word, next) = (&words[..at], &words[at], words.get(at + 1));
+    let is_assigned = match before {
+        [.., key, sign] if key.key().is_some() => {
+            sign.text == "=" || (sign.is_in("to") && before.iter().any(|it| it.is_in("set")))
+        }
+        _ => false,
+    };
+    if word.kind == WordKind::Text || is_assigned && (!word.is_filler() || next.is_none()) {
+        return (!word.is_in("colour") && word.number().is_none()).then_some(WordKind::Text);
+    }
+    // A replica may be called "a".
+    if word.is_filler() && next.is_some_and(|next| next.is_in("noun") && !next.is_in("value")) {
         return None;
     }
-    let present = snapshot.present_replicas();
-    let by_name = |node: &&NodeId| word.is_one_of(snapshot.view.replica_name(**node));
-    let by_role = |node: &&NodeId| {
-        let role = snapshot.view.replica(**node).role;
-        word.is_one_of("primary leader master") && role.is_some_and(ReplicaRole::is_leader)
-    };
-    let found = present.iter().find(by_name);
-    found.or_else(|| present.iter().find(by_role)).copied()
+    let is_beside_level = before
+        .last()
+        .into_iter()
+        .chain(next)
+        .any(|it| it.is_in("level"));
+    let is_level = ConsistencyLevel::parse(&word.text).is_some()
+        && (is_beside_level || !word.is_filler() && word.number().is_none());
+    name_of(word, snapshot)
+        .or((is_level || word.is_in("all")).then_some(WordKind::Level))
+        .or_else(|| {
+            Some(WordKind::Replica(counted_replica(
+                words, at, selected, snapshot,
+            )?))
+        })
 }
 
-/// Returns the replica that the word at `at` stands for in "node 2", "at 2", "crash 2", "the second
-/// node" or "another node".
+/// Returns the replica, the key or the client that has `word` as its name or its role.
+fn name_of(word: &Word, snapshot: &Snapshot) -> Option<WordKind> {
+    let view = &snapshot.view;
+    let mut names = Vec::new();
+    for node in snapshot.present_replicas() {
+        names.push((view.replica_name(node), WordKind::Replica(node)));
+    }
+    names.extend(
+        (view.keys.iter().enumerate()).map(|(at, key)| (&**key, WordKind::Key(KeyId::at(at)))),
+    );
+    // A client may be called "you".
+    let clients = view.active_clients().filter(|_| !word.is_filler());
+    names.extend(clients.map(|(id, client)| (&*client.name, WordKind::Client(id))));
+    let is_form = |name: &str, kind: &WordKind| match kind {
+        WordKind::Replica(node) => {
+            word.is_in("leader") && view.replica(*node).role.is_some_and(ReplicaRole::is_leader)
+        }
+        _ => (word.is_in("value") || !word.is_filler()) && stem(&name.to_lowercase()) == word.stem,
+    };
+    names.retain(|(name, kind)| name.eq_ignore_ascii_case(&word.text) || is_form(name, kind));
+    let closeness = |name: &str| (name != word.text, !name.eq_ignore_ascii_case(&word.text));
+    Some(names.into_iter().min_by_key(|(name, _)| closeness(name))?.1)
+}
+
+/// Returns the replica that the word at `at` stands for in "node 2", "at 2", "crash 2 and 3", "the
+/// second node" or "another node".
 fn counted_replica(
     words: &[Word],
     at: usize,
@@ -202,35 +270,25 @@ fn counted_replica(
 ) -> Option<NodeId> {
     let word = &words[at];
     let present = snapshot.present_replicas();
-    let is_noun = |word: &Word| word.is_in_group("replica") && !word.text.ends_with('s');
+    let is_noun = |word: &Word| word.is_in("replica") && !word.text.ends_with('s');
     let index = match words.get(at + 1) {
-        Some(next) if is_noun(next) && word.is_one_of("another other different next") => {
+        Some(next) if is_noun(next) && word.is_in("another") => {
             let later = present.iter().find(|node| **node > selected);
             return later.or(present.first()).copied();
         }
-        Some(next) if is_noun(next) => ORDINALS.iter().position(|it| word.is_one_of(it))?,
-        Some(next) if next.is_in_group("replica") => return None,
+        Some(next) if is_noun(next) => VOCABULARY
+            .ordinals
+            .iter()
+            .position(|it| word.text.eq_ignore_ascii_case(it))?,
+        Some(next) if next.is_in("noun") && !next.is_in("value") => return None,
         _ => {
-            let before = &words[at.checked_sub(1)?];
-            let is_verb = ["crash", "cut", "revive", "mend"].map(|it| before.is_in_group(it));
-            if !is_noun(before) && !before.is_one_of("at on from off") && !is_verb.contains(&true) {
+            let before = words[..at].iter().rfind(|it| !it.is_in("joint"))?;
+            let is_counted = before.replica().is_some() && before.text.parse::<usize>().is_ok();
+            if !is_noun(before) && !before.is_in("before_number") && !is_counted {
                 return None;
             }
             word.number()?.parse::<usize>().ok()?.checked_sub(1)?
         }
     };
     present.into_iter().find(|node| node.index() == index)
-}
-
-fn other_name(word: &Word, snapshot: &Snapshot) -> Option<WordKind> {
-    if word.is_filler() {
-        return None;
-    }
-    let is_name = |name: &str| stem(&name.to_lowercase()) == word.stem;
-    if let Some(key) = snapshot.view.keys.iter().find(|key| is_name(key)) {
-        return Some(WordKind::Key(key.to_string()));
-    }
-    let mut clients = snapshot.view.active_clients();
-    let (_, client) = clients.find(|(_, client)| is_name(&client.name))?;
-    Some(WordKind::Client(client.name.to_string()))
 }

@@ -168,7 +168,7 @@ pub(crate) fn fewest_replicas(snapshot: &Snapshot) -> usize {
 fn keeps_its_meaning(command: &Command, restart: &Restart, new: &Scenario) -> bool {
     let gets_leader = matches!(
         restart,
-        Restart::Replication(Replication::Primary | Replication::Chain)
+        Restart::Replication(Replication::Primary | Replication::Chain) | Restart::ElectedPrimary
     );
     match command {
         Command::Set(SettingChange::WriteLevel(_)) => !gets_leader && !uses_gossip(new),

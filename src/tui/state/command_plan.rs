@@ -14,6 +14,8 @@ use laggard_sim::{
     scenario::DatabaseSystem,
 };
 
+use laggard_support::text::{capitalize, join};
+
 use super::{Selection, refusal};
 use crate::tui::keys::{self, Action};
 
@@ -31,6 +33,14 @@ impl CommandPlan {
         Self {
             commands: vec![command],
             confirmation: confirmation.into(),
+        }
+    }
+
+    /// Returns one plan that carries out all of `plans`.
+    pub(crate) fn all_of(plans: Vec<Self>) -> Self {
+        Self {
+            confirmation: join(plans.iter().map(|plan| &plan.confirmation), "; "),
+            commands: plans.into_iter().flat_map(|plan| plan.commands).collect(),
         }
     }
 
@@ -176,6 +186,30 @@ impl CommandPlan {
             text,
         ))
     }
+}
+
+/// Says what the read or the write among `commands` will do, as in "Write tea to cart at lima."
+pub(crate) fn operation_text(commands: &[Command], value: &str, snapshot: &Snapshot) -> String {
+    let view = &snapshot.view;
+    let Some(Command::Submit(operation)) = commands.last() else {
+        return String::new();
+    };
+    let mut words = vec![capitalize(operation.action.verb())];
+    words.extend((!value.is_empty()).then(|| format!("{value} to")));
+    words.push(match commands.first() {
+        Some(Command::AddKey(name)) => format!("the new key {name}"),
+        _ => view.key_name(operation.key).to_owned(),
+    });
+    words.extend(
+        operation
+            .node
+            .map(|node| format!("at {}", view.replica_name(node))),
+    );
+    if view.active_clients().count() > 1 && operation.client.index() < view.clients.len() {
+        words.push(format!("as {}", snapshot.client_name(operation.client)));
+    }
+    words.extend(operation.level.map(|level| format!("with level {level}")));
+    words.join(" ") + "."
 }
 
 pub(crate) fn check_several_replicas(snapshot: &Snapshot) -> Result<(), Refusal> {

@@ -8,7 +8,7 @@ use super::{ListChoice, ListEntry, search};
 use crate::tui::keys::Action;
 
 /// The longest filter, in characters.
-const MAX_FILTER_LENGTH: usize = 100;
+pub(crate) const MAX_FILTER_LENGTH: usize = 100;
 /// The number of entries by which `PageUp` and `PageDown` move.
 const PAGE: isize = 10;
 

@@ -7,7 +7,7 @@ use laggard_preset::settings::{Restart, Setting, SettingKind};
 use laggard_preset::terms::GlossaryTerm;
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{
-    MessageId, NodeId, RunPosition,
+    ClientId, KeyId, MessageId, NodeId, RunPosition, SimDuration,
     action::{AdminOrder, Command, Condition, PromotionMethod},
     cache::CacheMessage,
     scenario::Drawing,
@@ -16,7 +16,7 @@ use laggard_sim::{
 use laggard_support::distinct;
 use laggard_term::{guard::MouseCapture, theme::ThemeKind};
 
-use super::{CommandPlan, Motion, PromptKind, SettingRow, Toggle};
+use super::{CommandPlan, Motion, PickedLink, SettingRow, Toggle};
 use crate::tui::{
     keys::{Action, View},
     preset_index::SearchablePreset,
@@ -94,11 +94,16 @@ pub(crate) enum ListChoice {
     Preset(&'static str),
     /// The group of presets that begins with this one.
     Group(&'static str),
-    Replica(NodeId),
-    /// A replica to select, and what to do there.
-    At(NodeId, Box<Self>),
-    /// A line to accept as if it had been typed into this prompt.
-    Prompt(PromptKind, String),
+    /// What to select, and what to do there.
+    At(Target, Option<Box<Self>>),
+    /// A link to pick, and the action for it.
+    Link(PickedLink, Action),
+    /// The commands of a read or a write.
+    Submit(Action, Vec<Command>),
+    Wait(SimDuration),
+    RunUntil(Condition, KeyId),
+    /// Whether reads and writes follow the route of their client.
+    Routed(bool),
     /// A new run, and the settings that it begins with.
     NewRun(Restart, Vec<Command>),
     /// A row of the settings panel to go to.
@@ -109,7 +114,40 @@ pub(crate) enum ListChoice {
     Heading,
 }
 
+/// The replica, the key and the client that a typed line names.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Target {
+    pub(crate) replica: Option<NodeId>,
+    pub(crate) key: Option<KeyId>,
+    pub(crate) client: Option<ClientId>,
+}
+
+impl From<NodeId> for Target {
+    fn from(node: NodeId) -> Self {
+        Self {
+            replica: Some(node),
+            ..Self::default()
+        }
+    }
+}
+
 impl ListChoice {
+    pub(crate) fn at(self, target: Target) -> Self {
+        Self::At(target, Some(Box::new(self)))
+    }
+
+    /// Returns the action whose key does the same, once the choice has selected what it names.
+    pub(crate) fn action(&self) -> Option<Action> {
+        match self {
+            Self::Action(action) | Self::Unavailable(action) | Self::Link(_, action) => {
+                Some(*action)
+            }
+            Self::At(_, Some(choice)) => choice.action(),
+            Self::At(Target { replica, .. }, None) => replica.map(|_| Action::Pick(1)),
+            _ => None,
+        }
+    }
+
     pub(crate) fn keeps_list_open(&self) -> bool {
         use ListChoice::{Heading, Refused};
         matches!(self, Refused(_) | Heading)
@@ -169,6 +207,13 @@ impl ListEntry {
 
     pub(crate) fn is_heading(&self) -> bool {
         self.choice == ListChoice::Heading
+    }
+
+    pub(crate) fn is_refused(&self) -> bool {
+        matches!(
+            self.choice,
+            ListChoice::Refused(_) | ListChoice::Unavailable(_)
+        )
     }
 
     pub(crate) fn can_be_chosen(&self) -> bool {

@@ -177,6 +177,99 @@ impl CommandPlan {
         })
     }
 
+    /// Plans to give each group of replicas a side of its own.
+    pub(crate) fn new_sides(groups: &[Vec<NodeId>], snapshot: &Snapshot) -> Result<Self, Refusal> {
+        let before = Sides::of(snapshot);
+        let sides = (groups.iter()).fold(before.clone(), |sides, group| sides.with_new_side(group));
+        if sides == before {
+            return Err(refusal("the replicas already have these sides"));
+        }
+        Self::sides(&sides, groups[0][0], snapshot)
+    }
+
+    /// Plans to cut those of `links` that are not cut in this way, or in both directions.
+    pub(crate) fn cut_links(
+        links: &[PickedLink],
+        cut: LinkCut,
+        snapshot: &Snapshot,
+    ) -> Result<Self, Refusal> {
+        let mut plans = Vec::new();
+        for &link in links {
+            match snapshot.view.link_cut(link.from, link.to) {
+                LinkCut::Whole => plans.push(Self::cut_link(link, cut, snapshot)),
+                now if now == cut || now == LinkCut::Both => {}
+                _ => plans.push(Self::cut_link(link, LinkCut::Both, snapshot)),
+            }
+        }
+        if plans.is_empty() {
+            return Err(refusal(format!(
+                "there is nothing to cut on {}",
+                PickedLink::names(links, snapshot)
+            )));
+        }
+        Ok(Self::all_of(plans))
+    }
+
+    /// Plans to end the cuts of `links`, and to join the sides that they connect.
+    pub(crate) fn restore_links(
+        links: &[PickedLink],
+        snapshot: &Snapshot,
+    ) -> Result<Self, Refusal> {
+        let mut plans = Vec::new();
+        let mut sides = Sides::of(snapshot);
+        for &link in links {
+            if snapshot
+                .view
+                .cuts_of_link(link.from, link.to)
+                .next()
+                .is_some()
+            {
+                plans.push(Self::cut_link(link, LinkCut::Whole, snapshot));
+            }
+        }
+        let mut walled = links.to_vec();
+        walled.retain(|link| !sides.side_of(link.from).contains(&link.to));
+        // A single replica joins the largest side, and the other sides stay apart.
+        if links.iter().all(|link| link.from == links[0].from) {
+            walled = Vec::from_iter(
+                walled
+                    .into_iter()
+                    .rev()
+                    .max_by_key(|link| sides.side_of(link.to).len()),
+            );
+        }
+        for link in walled {
+            if !sides.side_of(link.from).contains(&link.to) {
+                sides = sides.with_merge(link.from, link.to);
+            }
+        }
+        plans.extend(
+            links
+                .first()
+                .and_then(|link| Self::sides(&sides, link.from, snapshot).ok()),
+        );
+        if plans.is_empty() {
+            return Err(refusal(format!(
+                "nothing cuts {}",
+                PickedLink::names(links, snapshot)
+            )));
+        }
+        Ok(Self::all_of(plans))
+    }
+
+    /// Plans one step of the latency of each link.
+    pub(crate) fn links_latency(
+        links: &[PickedLink],
+        direction: TurnDirection,
+        snapshot: &Snapshot,
+    ) -> Result<Self, Refusal> {
+        check_several_replicas(snapshot)?;
+        let plans = links
+            .iter()
+            .map(|link| Self::link_latency(*link, direction, snapshot));
+        Ok(Self::all_of(plans.collect::<Result<_, _>>()?))
+    }
+
     /// Plans to cut a link in both directions, or to restore it if it is cut so.
     pub(crate) fn toggle_link(link: PickedLink, snapshot: &Snapshot) -> Self {
         let next = match snapshot.view.link_cut(link.from, link.to) {

@@ -15,8 +15,6 @@ pub(crate) enum PromptKind {
     Setting(&'static Setting),
     /// The filter of the Events tab.
     Filter,
-    /// The value that a replica must hold for the clock to stop. Only line mode asks for it.
-    Until,
 }
 
 #[derive(Debug, Clone)]
@@ -32,6 +30,15 @@ impl PromptKind {
     /// The prefixes that a word of a filter may have.
     pub(crate) const FIELDS: [&str; 4] = ["client:", "key:", "kind:", "outcome:"];
 
+    /// Returns the prompt whose fields a read, a write or a delete takes.
+    pub(crate) fn of(action: Action) -> Option<Self> {
+        match action {
+            Action::Write | Action::WriteTyped => Some(Self::Write),
+            Action::Read | Action::ReadTyped | Action::Delete => Some(Self::Read),
+            _ => None,
+        }
+    }
+
     pub(crate) fn label(self) -> &'static str {
         match self {
             Self::Write => "write",
@@ -39,7 +46,6 @@ impl PromptKind {
             Self::Clock => "clock",
             Self::Setting(setting) => setting.label,
             Self::Filter => "filter",
-            Self::Until => "run until",
         }
     }
 
@@ -48,7 +54,6 @@ impl PromptKind {
         match self {
             Self::Write => &["key", "level", "by", "at", "if", "value"],
             Self::Read => &["key", "level", "by", "at"],
-            Self::Until => &["key", "value"],
             Self::Clock | Self::Setting(_) | Self::Filter => &[],
         }
     }
@@ -65,7 +70,6 @@ impl PromptKind {
             Self::Filter => {
                 "words, or client:bob key:cart kind:read outcome:unknown; Enter keeps it, Esc drops it"
             }
-            Self::Until => "REPLICA holds VALUE, or REPLICA lacks VALUE; key=K",
         }
     }
 }

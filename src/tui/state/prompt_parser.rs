@@ -10,7 +10,7 @@
 
 use std::sync::Arc;
 
-use laggard_live::{LaboratoryRequest, Snapshot};
+use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_preset::settings::{ValueError, requests::parse_level};
 use laggard_sim::{
     ClientId, KeyId, NodeId, WriteId,
@@ -24,8 +24,15 @@ use laggard_sim::{
 };
 use thiserror::Error;
 
-use super::{Effect, Prompt, PromptKind, Selection, acting::submit_from_home, request_from_key};
-use crate::tui::keys::Action;
+use super::{
+    Prompt, PromptKind, Selection,
+    acting::submit_from_home,
+    command_plan::{next_removal, next_write},
+};
+use crate::tui::{
+    keys::Action,
+    vocabulary::{group, stem},
+};
 
 /// An error message names at most this many replicas.
 const MAX_LISTED_REPLICAS: usize = 6;
@@ -61,8 +68,10 @@ pub(crate) enum PromptError {
     /// The value does not suit the kind of the key, such as a word for a counter.
     #[error("{reason}")]
     UnsuitableValue { reason: String },
-    #[error("a read takes key=, level=, by=, at=; not {words}")]
+    #[error("a read or a delete takes key=, level=, by=, at=; not {words}")]
     ReadWithValue { words: String },
+    #[error("{0}")]
+    Removal(Refusal),
     #[error("for example: lon holds green")]
     IncompleteCondition,
     #[error("holds or lacks; not {verb}")]
@@ -76,69 +85,49 @@ pub(crate) enum PromptError {
 }
 
 impl Prompt {
-    /// Returns the effects that accepting the line has.
-    pub(crate) fn effects(
+    /// Returns the commands that accepting the line gives, and the action that they come from.
+    pub(crate) fn commands(
         &self,
         selection: &Selection,
         snapshot: &Snapshot,
-    ) -> Result<Vec<Effect>, PromptError> {
-        let text = self.text().trim();
-        Ok(match self.kind {
-            // The screen itself handles these two.
-            PromptKind::Filter | PromptKind::Setting(_) => Vec::new(),
-            PromptKind::Until => {
-                let condition = parse_condition(text, snapshot)?;
-                vec![Effect::Request(LaboratoryRequest::RunUntil(
-                    condition,
-                    snapshot.focus.key,
-                ))]
+    ) -> Result<(Action, Vec<Command>), PromptError> {
+        let action = match self.kind {
+            PromptKind::Write => Action::WriteTyped,
+            PromptKind::Read => Action::ReadTyped,
+            _ => {
+                return Ok((
+                    Action::SkewClock,
+                    vec![parse_skew(self.text().trim(), selection.replica)?],
+                ));
             }
-            PromptKind::Write => request_from_key(
-                Action::WriteTyped,
-                self.parse_operation(selection, snapshot)?,
-            ),
-            PromptKind::Read => request_from_key(
-                Action::ReadTyped,
-                self.parse_operation(selection, snapshot)?,
-            ),
-            PromptKind::Clock => request_from_key(
-                Action::SkewClock,
-                vec![parse_skew(text, selection.replica)?],
-            ),
-        })
+        };
+        let arguments = Arguments::split(self.text(), self.kind.settings())?;
+        Ok((action, arguments.commands(action, selection, snapshot)?))
     }
+}
 
-    /// Returns the key of the read or the write that has been typed, if the text is valid.
-    pub(crate) fn typed_key(&self, selection: &Selection, snapshot: &Snapshot) -> Option<KeyId> {
-        if !matches!(self.kind, PromptKind::Write | PromptKind::Read) {
-            return None;
-        }
-        let commands = self.parse_operation(selection, snapshot).ok()?;
-        commands.into_iter().find_map(|command| match command {
-            Command::Submit(operation) => Some(operation.key),
-            _ => None,
-        })
-    }
-
-    /// Parses a read or a write. A write to a new key also creates that key.
-    fn parse_operation(
+impl Arguments<'_> {
+    /// Returns the commands of a read, a write or a delete. A write to a new key also creates that
+    /// key, and [`Action::Write`] needs no value.
+    pub(crate) fn commands(
         &self,
+        action: Action,
         selection: &Selection,
         snapshot: &Snapshot,
     ) -> Result<Vec<Command>, PromptError> {
-        let is_write = self.kind == PromptKind::Write;
-        let kind = if is_write {
+        let is_write = matches!(action, Action::Write | Action::WriteTyped);
+        let kind = if is_write || action == Action::Delete {
             OperationKind::Write
         } else {
             OperationKind::Read
         };
-        let Arguments { words, pairs } = Arguments::split(self.text(), self.kind)?;
+        let Self { words, pairs } = self;
 
         let mut operation = selection.operation(KeyOperation::Read, snapshot);
         let names_client = pairs.iter().any(|(name, _)| *name == "by");
         let mut commands = Vec::new();
         let mut precondition = None;
-        for (name, value) in pairs {
+        for &(name, value) in pairs {
             match name {
                 "key" => match key_named(snapshot, value) {
                     Some(key) => operation.key = key,
@@ -158,11 +147,21 @@ impl Prompt {
             }
         }
 
-        if is_write {
-            operation.action = parse_write(&words, precondition, operation.key, snapshot)?;
-        } else if !words.is_empty() {
-            return Err(PromptError::ReadWithValue { words });
-        }
+        let on_key = || snapshot.with_focus(operation.key);
+        operation.action = match action {
+            Action::Write if words.is_empty() && precondition.is_none() && commands.is_empty() => {
+                next_write(&on_key())
+            }
+            _ if is_write => parse_write(words, precondition, operation.key, snapshot)?,
+            _ if !words.is_empty() => {
+                return Err(PromptError::ReadWithValue {
+                    words: words.clone(),
+                });
+            }
+            Action::Delete => next_removal(&on_key(), operation.node.unwrap_or(selection.replica))
+                .map_err(PromptError::Removal)?,
+            _ => KeyOperation::Read,
+        };
         if names_client {
             commands.extend(submit_from_home(operation, snapshot));
         } else {
@@ -233,7 +232,7 @@ fn version_with(value: &Value, key: KeyId, snapshot: &Snapshot) -> Option<WriteI
         .map(|(_, version)| version.id)
 }
 
-fn parse_skew(text: &str, node: NodeId) -> Result<Command, ValueError> {
+pub(crate) fn parse_skew(text: &str, node: NodeId) -> Result<Command, ValueError> {
     let example = "+2s or -300ms";
     let offset = units::parse_signed_duration(text)
         .map_err(|error| ValueError::Duration { error, example })?;
@@ -241,18 +240,20 @@ fn parse_skew(text: &str, node: NodeId) -> Result<Command, ValueError> {
 }
 
 /// A typed line, divided into its named arguments and the rest.
-struct Arguments<'a> {
+pub(crate) struct Arguments<'a> {
     /// The words that are not named arguments, joined by spaces.
-    words: String,
+    pub(crate) words: String,
     /// The name and the value of each `name=value`.
-    pairs: Vec<(&'a str, &'a str)>,
+    pub(crate) pairs: Vec<(&'a str, &'a str)>,
 }
 
 impl<'a> Arguments<'a> {
-    /// Divides `text`, and refuses a field that `kind` does not know. The text after `value=` counts
+    /// Divides `text`, and refuses a field other than `fields`. The text after `value=` counts
     /// as a word, so that a value can itself look like a field.
-    fn split(text: &'a str, kind: PromptKind) -> Result<Self, PromptError> {
-        let fields = kind.settings();
+    pub(crate) fn split(
+        text: &'a str,
+        fields: &'static [&'static str],
+    ) -> Result<Self, PromptError> {
         let mut words = Vec::new();
         let mut pairs = Vec::new();
         for word in text.split_whitespace() {
@@ -285,8 +286,8 @@ fn is_field_name(text: &str) -> bool {
 }
 
 /// Parses a condition such as `lon holds green` or `2 lacks blue key=cart`.
-fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, PromptError> {
-    let Arguments { words, pairs } = Arguments::split(text, PromptKind::Until)?;
+pub(crate) fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, PromptError> {
+    let Arguments { words, pairs } = Arguments::split(text, &["key", "value"])?;
     let mut key = snapshot.focus.key;
     for (_, name) in pairs {
         key = key_named(snapshot, name)
@@ -308,9 +309,9 @@ fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, PromptE
     }
 
     let value = Value::parse(value);
-    let expected = match verb {
-        "holds" => ReplicaCondition::Holds(value),
-        "lacks" => ReplicaCondition::Lacks(value),
+    let expected = match stem(verb) {
+        verb if group("holds").contains(&verb) => ReplicaCondition::Holds(value),
+        verb if group("lacks").contains(&verb) => ReplicaCondition::Lacks(value),
         _ => return Err(PromptError::UnknownVerb { verb: verb.into() }),
     };
     Ok(Condition::Replica {

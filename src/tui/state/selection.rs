@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use laggard_explain::sentences::list_text;
 use laggard_live::Snapshot;
 use laggard_sim::{
     ClientId, KeyId, NodeId,
@@ -10,6 +11,8 @@ use laggard_sim::{
 use laggard_widgets::cluster::ActingClient;
 
 use super::acting::{Requester, clients_after};
+
+const MAX_NAMED_LINKS: usize = 3;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Selection {
@@ -38,10 +41,33 @@ pub(crate) struct PickedLink {
 }
 
 impl PickedLink {
+    /// Returns each link from one of `starts` to one of `ends`, once.
+    pub(crate) fn between(starts: &[NodeId], ends: &[NodeId]) -> Vec<Self> {
+        let mut links = Vec::new();
+        for (at, &from) in starts.iter().enumerate() {
+            let others = ends.iter().filter(|to| !starts[..=at].contains(to));
+            links.extend(others.map(|&to| Self { from, to }));
+        }
+        links
+    }
+
+    /// Returns `the link oslo–lima`, or `the links oslo–lima, oslo–rome`.
+    pub(crate) fn names(links: &[Self], snapshot: &Snapshot) -> String {
+        let ends = |link: &Self| {
+            [link.from, link.to]
+                .map(|node| snapshot.view.replica_name(node))
+                .join("–")
+        };
+        let noun = if links.len() == 1 { "link" } else { "links" };
+        format!(
+            "the {noun} {}",
+            list_text(links.iter().map(ends), MAX_NAMED_LINKS)
+        )
+    }
+
     /// Returns `the link oslo–lima`.
     pub(crate) fn name(self, snapshot: &Snapshot) -> String {
-        let [from, to] = [self.from, self.to].map(|node| snapshot.view.replica_name(node));
-        format!("the link {from}–{to}")
+        Self::names(&[self], snapshot)
     }
 }
 

@@ -9,36 +9,14 @@ use std::sync::Arc;
 use laggard_live::Snapshot;
 use laggard_preset::settings::{
     Choice, Setting, SettingKind, TABLE,
-    cache::STRATEGY,
-    client::{FALLBACK, HOME, MECHANISM, RETRIES},
-    cluster::{CONFLICTS, FAILOVER, REPLICATION},
-    leaderless::SLOPPY_QUORUMS,
-    network::REORDERING,
-    primary::ACKS,
+    client::{FALLBACK, HOME, MECHANISM},
+    cluster::{CONFLICTS, REPLICATION},
     requests::WRITE_LEVEL,
 };
 use laggard_support::text::capitalize;
 
 use super::{CommandPlan, ListChoice, ListEntry, SettingRow, Ui, settings_state::client_context};
-use crate::tui::{keys::Action, word_search::SearchWords};
-
-/// Other words for single values, each after its setting and the name of the value.
-static VALUE_SYNONYMS: [(&Setting, &str, &str); 11] = [
-    (&ACKS, "0", "asynchronous"),
-    (&ACKS, "1", "semi-synchronous"),
-    (&ACKS, "all", "synchronous"),
-    (&FAILOVER, "off", "manual"),
-    (&REORDERING, "false", "fifo"),
-    (&REORDERING, "false", "order"),
-    (&REPLICATION, "primary", "leader"),
-    (&REPLICATION, "primary", "single-leader"),
-    (&RETRIES, "retry_with_key", "idempotency"),
-    (&SLOPPY_QUORUMS, "false", "strict"),
-    (&STRATEGY, "set", "write-through"),
-];
-
-/// The values that are named after an author. Such a name alone only explains.
-const AUTHORS: [&str; 2] = ["lamport", "merkle"];
+use crate::tui::{keys::Action, vocabulary::VOCABULARY, word_search::SearchWords};
 
 impl Ui {
     /// Names a value within a sentence, with the client if it belongs to one.
@@ -173,6 +151,7 @@ fn value_entry(setting: &'static Setting, index: usize, value: &Choice) -> ListE
     } else {
         (&*full_name, "")
     };
+    let other_words = VOCABULARY.values.get(&full_name);
     let mut synonyms = Vec::new();
     // These values, such as `quorum` and `wait`, mean something else outside their rows.
     if ![&MECHANISM, &FALLBACK].contains(&setting) {
@@ -183,17 +162,15 @@ fn value_entry(setting: &'static Setting, index: usize, value: &Choice) -> ListE
             format!("{name} {subject}"),
             format!("{subject} {name}"),
         ]);
-        if !AUTHORS.contains(&name) {
+        if !other_words.is_some_and(Vec::is_empty) {
             synonyms.push(name.to_owned());
         }
     }
     if setting.is_switch && index == 0 {
         synonyms.extend([format!("{label} off"), format!("no {label}")]);
     }
-    for &(row, of_value, word) in &VALUE_SYNONYMS {
-        if row == setting && of_value == name {
-            synonyms.extend([word.to_owned(), format!("{word} {label}")]);
-        }
+    for word in other_words.into_iter().flatten() {
+        synonyms.extend([word.clone(), format!("{word} {label}")]);
     }
     let words = SearchWords::new([title, &full_name], text)
         .with_synonyms(synonyms.iter().map(String::as_str));

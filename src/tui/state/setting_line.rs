@@ -1,25 +1,31 @@
 //! Reads settings as a blackboard has them: `N=5 W=3 R=3`, `5 nodes` or `write quorum 2`. A line may
-//! have several, and a number may stand before or after its name.
+//! have several, and a number may stand before or after its name. Named replicas limit a setting to
+//! their links, and a named client gets its own setting.
 
 use std::sync::Arc;
 
 use laggard_live::{Snapshot, sentences::Refusal};
+use laggard_preset::problem::quoted;
 use laggard_preset::settings::{
     Change, Context, Restart, Setting,
     cluster::REPLICAS,
     network::LATENCY,
     requests::{COPIES, READ_LEVEL, WRITE_LEVEL},
 };
-use laggard_sim::{Simulation, action::Command};
-use laggard_support::text::join;
+use laggard_sim::{
+    Simulation,
+    action::{Command, ConsistencyLevel},
+    net::LinkSelector,
+};
+use laggard_support::{distinct, text::join};
 
 use super::{
-    CommandPlan, ListChoice, ListEntry, Ui, client_context, key_source, refusal,
-    typed_setting::{find_setting, parse_value},
+    ListChoice, ListEntry, PickedLink, Ui, client_context, key_source, refusal,
+    typed_setting::{find_setting, parse_value, settings_entry},
 };
 use crate::tui::{
     keys::Action,
-    phrases::{Word, WordKind, setting_named},
+    phrases::{Word, setting_named},
     settings::{RestartPlan, with_clients},
 };
 
@@ -36,9 +42,29 @@ impl Ui {
         words: &[Word],
         snapshot: &Snapshot,
     ) -> Option<Result<ListEntry, Refusal>> {
-        let context = client_context(self.selection.client, snapshot);
-        let words: Vec<&Word> = words.iter().filter(|word| word.text != "=").collect();
-        let mut assignments = read_line(&words, context)?;
+        let client = words.iter().find_map(Word::client);
+        let context = client_context(client.unwrap_or(self.selection.client), snapshot);
+        let words = words.iter().filter(|word| word.text != "=");
+        let (names, words): (Vec<&Word>, Vec<&Word>) = words.partition(|word| word.is_name());
+        if names.iter().any(|word| word.key().is_some()) {
+            return None;
+        }
+        let mut assignments = match words[..] {
+            [word] if let Some(time) = word.number().filter(|it| it.ends_with('s')) => {
+                vec![find_setting(LATENCY.label, time, context)?]
+            }
+            // "By 2s" is no new value.
+            _ if words
+                .array_windows()
+                .any(|[it, next]| it.is_in("by") && next.number().is_some()) =>
+            {
+                return None;
+            }
+            _ => read_line(&words, context)?,
+        };
+        if distinct(assignments.iter().map(|(setting, _)| setting)).len() < assignments.len() {
+            return Some(Err(refusal("give each setting one value")));
+        }
         // A path of `--set` changes only its own setting.
         if !words
             .iter()
@@ -48,12 +74,66 @@ impl Ui {
         }
         Some(match &assignments[..] {
             [] => return None,
-            [(setting, value)] => self.value_entry(setting, value.clone(), snapshot),
+            [(setting, value)] if names.is_empty() => {
+                self.value_entry(setting, value.clone(), snapshot)
+            }
+            [(setting, value)] => limited_entry(setting, value, &names, context, snapshot),
+            _ if !names.is_empty() => Err(refusal("type one setting at a time")),
             // The screen must not call a user's program, which a trial of the settings would do.
             _ if snapshot.view.runs_program() => Err(refusal("type one setting at a time")),
             _ => assignments_entry(&assignments, snapshot, context),
         })
     }
+}
+
+pub(crate) fn cannot_use(meaning: &str, word: &Word) -> Refusal {
+    refusal(format!(
+        "{meaning} cannot use {}; leave it out",
+        quoted(&word.text)
+    ))
+}
+
+/// Returns the entry that changes a setting only for the links or the client that `names` stand for.
+fn limited_entry(
+    setting: &'static Setting,
+    value: &str,
+    names: &[&Word],
+    context: Context<'_>,
+    snapshot: &Snapshot,
+) -> Result<ListEntry, Refusal> {
+    let nodes = distinct(names.iter().filter_map(|word| word.replica()));
+    let ends = if nodes.len() == 1 {
+        snapshot.present_replicas()
+    } else {
+        nodes.clone()
+    };
+    let links = PickedLink::between(&nodes, &ends);
+    let (commands, scope) = match parse_value(setting, value, context)? {
+        Change::Command(Command::SetLink { change, .. })
+            if (1..=2).contains(&nodes.len()) && names.iter().all(|it| it.replica().is_some()) =>
+        {
+            let command = |link: &PickedLink| Command::SetLink {
+                scope: LinkSelector::Between(link.from, link.to),
+                change: change.clone(),
+            };
+            (
+                links.iter().map(command).collect(),
+                PickedLink::names(&links, snapshot),
+            )
+        }
+        Change::Command(command @ Command::SetClient { .. })
+            if names.iter().all(|it| it.client() == Some(context.client)) =>
+        {
+            (vec![command], snapshot.client_name(context.client))
+        }
+        _ => return Err(cannot_use(setting.label, names[names.len() - 1])),
+    };
+    let text = format!("\"{}: {value}\" for {scope}", setting.label);
+    Ok(settings_entry(
+        commands,
+        format!("{} {value}", setting.label),
+        &text,
+    ))
 }
 
 /// Divides `words` into parts that are each a setting and its value.
@@ -77,34 +157,32 @@ fn read_line(words: &[&Word], context: Context<'_>) -> Option<Vec<Assignment>> {
 
 fn read_part(words: &[&Word], context: Context<'_>) -> Option<Vec<Assignment>> {
     if let [word] = words {
-        if let Some(duration) = word.number().filter(|number| number.ends_with('s')) {
-            return Some(vec![find_setting(LATENCY.label, duration, context)?]);
-        }
         // A letter and a number, such as `W2`.
         let (name, value) = word.text.split_at_checked(1)?;
         value.parse::<u16>().ok()?;
         return Some(vec![find_setting(name, value, context)?]);
     }
     let number = words.iter().position(|word| word.number().is_some());
-    let is_plain = |(at, word): (usize, &&Word)| word.kind == WordKind::Plain || Some(at) == number;
-    if !words.iter().enumerate().all(is_plain) {
+    if words.iter().filter(|word| word.number().is_some()).count() > 1 {
         return None;
     }
     let mut name = words.to_vec();
-    let value = name.remove(number.unwrap_or(words.len() - 1));
+    let level = words
+        .iter()
+        .rposition(|word| ConsistencyLevel::parse(&word.text).is_some());
+    let value = name.remove(number.or(level).unwrap_or(words.len() - 1));
     let value = value.number().unwrap_or(&value.text);
 
-    let typed_name = join(
-        name.iter()
-            .skip_while(|it| it.is_filler())
-            .map(|it| &it.text),
-        " ",
-    );
+    name.pop_if(|word| word.is_in("to"));
+    let typed_name = name
+        .iter()
+        .skip_while(|it| it.is_filler() && !it.is_in("noun"));
+    let typed_name = join(typed_name.map(|it| &it.text), " ");
     let find = |name: &str| find_setting(name, value, context);
     let assignments = match setting_named(&name) {
         Some("levels") => vec![find(WRITE_LEVEL.label)?, find(READ_LEVEL.label)?],
         Some(label) => vec![find(label)?],
-        None => vec![find(typed_name.trim_end_matches(" to"))?],
+        None => vec![find(&typed_name)?],
     };
     // Any word can follow the name of a setting, so only a valid one is taken as its value.
     let is_valid = |(setting, value): &Assignment| parse_value(setting, value, context).is_ok();
@@ -177,26 +255,18 @@ fn assignments_entry(
 
     let named = |(setting, value): &Assignment| format!("{} {value}", setting.label);
     let text = join(assignments.iter().map(named), ", ");
-    let (effect, choice) = match restart {
-        Some(restart) => (
-            "begins a new run with",
-            ListChoice::NewRun(restart, commands),
-        ),
-        None if commands.is_empty() => return Err(refusal(format!("this run already has {text}"))),
-        None => {
-            let confirmation = format!("this run now has {text}");
-            let plan = CommandPlan {
-                commands,
-                confirmation,
-            };
-            ("sets", ListChoice::Plan(Action::Settings, plan))
+    match restart {
+        Some(restart) => {
+            let text = format!("Enter begins a new run with {text}.");
+            Ok(ListEntry::new(
+                ListChoice::NewRun(restart, commands),
+                "settings",
+                text,
+            ))
         }
-    };
-    Ok(ListEntry::new(
-        choice,
-        "settings",
-        format!("Enter {effect} {text}."),
-    ))
+        None if commands.is_empty() => Err(refusal(format!("this run already has {text}"))),
+        None => Ok(settings_entry(commands, "settings".into(), &text)),
+    }
 }
 
 /// Returns the change to `value`, or `None` if the run has that value.

@@ -50,7 +50,8 @@ pub(crate) enum RowChange {
     Theme(ThemeKind),
 }
 
-const TARGETS: [&str; 2] = ["the selected replica", "the client's route"];
+/// The values of [`SettingRow::Target`], by whether requests are routed.
+pub(crate) const TARGETS: [&str; 2] = ["the selected replica", "the client's route"];
 
 impl From<Change> for RowChange {
     fn from(change: Change) -> Self {

@@ -24,7 +24,7 @@ pub(crate) fn stop_request(condition: Option<StopCondition>) -> LaboratoryReques
     }
 }
 
-/// Returns the conditions that `run until` takes in line mode.
+/// Returns the conditions that `run until` takes.
 pub(crate) fn stop_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<ListEntry> {
     let name = selection.replica_name(snapshot);
     let is_fresh = Event(AwaitedEvent::Fresh(selection.replica, snapshot.focus.key));
@@ -51,7 +51,8 @@ pub(crate) fn stop_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<Li
         AwaitedEvent::Failed,
     ];
     entries.extend(events.map(|event| entry(Event(event), "until", event.to_string())));
-    entries.extend(anomaly_stop_entries());
+    // The entry that keeps anomalies from stopping the clock is no condition.
+    entries.extend(anomaly_stop_entries().filter(|entry| entry.choice != ListChoice::Until(None)));
     entries
 }
 

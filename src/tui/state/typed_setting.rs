@@ -19,11 +19,12 @@ use laggard_sim::{
 };
 
 use super::{
-    CommandPlan, ListChoice, ListEntry, RowChange, SettingRow, Ui, refusal,
+    CommandPlan, ListChoice, ListEntry, RowChange, SettingRow, TARGETS, Ui, refusal,
     settings_state::client_context,
 };
 use crate::tui::{
     keys::Action,
+    vocabulary::group,
     word_search::{MatchRank, Query},
 };
 
@@ -105,7 +106,20 @@ impl Ui {
         snapshot: &Snapshot,
     ) -> Option<Result<ListEntry, Refusal>> {
         let context = client_context(self.selection.client, snapshot);
-        let (setting, value) = find_setting(name, value, context)?;
+        if name == SettingRow::Target.name() {
+            let next = is_next(value).then_some(!self.selection.is_routed);
+            let listed = TARGETS.iter().position(|it| is_same_value(it, value));
+            let choice = ListChoice::Routed(next.or(listed.map(|at| at == 1))?);
+            return Some(Ok(ListEntry::new(choice, name, value)));
+        }
+        let (setting, mut value) = find_setting(name, value, context)?;
+        if is_next(&value) {
+            let choices = self.setting_choices(SettingRow::Run(setting), snapshot);
+            let later = choices.iter().skip_while(|it| it.change.is_some()).nth(1);
+            value = later
+                .or(choices.first())
+                .map_or(value, |it| it.label.clone());
+        }
         Some(self.value_entry(setting, value, snapshot))
     }
 
@@ -169,16 +183,22 @@ impl Ui {
             return None;
         }
         let text = format!("\"{path}: {value}\"");
-        let plan = CommandPlan {
+        Some(Ok(settings_entry(
             commands,
-            confirmation: format!("this run now has {text}"),
-        };
-        Some(Ok(ListEntry::new(
-            ListChoice::Plan(Action::Settings, plan),
             format!("{path} {value}"),
-            format!("Enter sets {text}."),
+            &text,
         )))
     }
+}
+
+/// Returns the entry for commands that give the run the settings that `text` names.
+pub(super) fn settings_entry(commands: Vec<Command>, label: String, text: &str) -> ListEntry {
+    let plan = CommandPlan {
+        commands,
+        confirmation: format!("this run now has {text}"),
+    };
+    let choice = ListChoice::Plan(Action::Settings, plan);
+    ListEntry::new(choice, label, format!("Enter sets {text}."))
 }
 
 /// Returns the setting that `name` stands for, and `value` as its row spells it.
@@ -291,6 +311,10 @@ pub(super) fn parse_value(
         }));
     }
     Err(refusal(error))
+}
+
+fn is_next(value: &str) -> bool {
+    group("next").contains(value)
 }
 
 fn is_numeric(value: &str) -> bool {

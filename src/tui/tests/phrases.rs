@@ -8,7 +8,7 @@ use serde::Deserialize;
 use super::driver::Driver;
 use crate::tui::{
     keys::{self, Action, KeymapLayer},
-    phrases::all_meanings,
+    phrases::WISHES,
     state::{ListChoice, ListKind, Overlay},
 };
 
@@ -33,6 +33,7 @@ fn selected_by(phrase: &str, driver: &mut Driver) -> String {
     };
     match entry.choice {
         ListChoice::Heading => "nothing".into(),
+        ListChoice::Refused(_) if entry.label == phrase => "refused".into(),
         ListChoice::Refused(_) | ListChoice::Unavailable(_) => format!("!{}", entry.label),
         ListChoice::Term(_) => format!("term {}", entry.label),
         ListChoice::View(_) | ListChoice::Theme(_) => format!("{} {}", entry.label, entry.text),
@@ -63,8 +64,17 @@ fn each_phrase_selects_its_row() {
 #[test]
 fn each_meaning_of_a_wish_is_an_action_or_selects_a_row_of_its_own() {
     let mut driver = Driver::played(built_in("favorite-color"), ":");
-    for name in all_meanings().filter(|name| *name != "term" && keys::named(name).is_none()) {
+    let names = WISHES.iter().flat_map(|rule| &rule.means);
+    // A leaderless cluster has no log.
+    let is_own_row = |name: &&&str| !["term", "wait", "conflict rule log order"].contains(name);
+    for name in names
+        .filter(is_own_row)
+        .filter(|it| keys::named(it).is_none())
+    {
         let selected = selected_by(name, &mut driver);
-        assert!(selected.contains(name.as_str()), "{name} => {selected}");
+        assert!(
+            selected.contains(name) || name.ends_with(&selected),
+            "{name} => {selected}"
+        );
     }
 }

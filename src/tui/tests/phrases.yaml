@@ -1,4 +1,5 @@
-# Phrases by the label of the row that they select. "!" marks a row that says why it cannot be done.
+# Phrases by the label of the row that they select. "!" marks a row that says why it cannot be done, and
+# "refused" one that says why the phrase is not understood.
 - preset: favorite-color
   keys: w2r1
   selects:
@@ -7,15 +8,15 @@
     write red: >
       write red; set color to red; set the colour to red; color=red; make it red; put red in lima;
       change color to red; store red on tokyo; ben writes red; write red at tokyo; set lima to red; red
-    write 5: x = 5; put 5 in oslo; write 5 to tokyo; store the value 5; set value 5; write 5
+    write 5: put 5 in oslo; write 5 to tokyo; store the value 5; set value 5; write 5
     write hello world: write hello world; write "hello world" at lima
     write dark-red: write dark-red
     write-typed: change the value; write my own value; custom value; type a value; edit the color
-    read: get the value; what is the color; read it back; do a read; fetch; ben reads
+    read: get the value; what is the color; read it back; do a read; fetch
     read tokyo: >
       read tokyo; read from tokyo; read at 3; ask tokyo; what does tokyo have; query node 3;
       what colour is tokyo; check tokyo; get color from Tokyo; what does tokyo think?;
-      tokyo value; peek at tokyo; what's on tokyo; get x from tokyo
+      tokyo value; peek at tokyo; what's on tokyo; ben reads
     read lima: read from another replica
     pick tokyo: tokyo; select tokyo; go to tokyo; node 3; switch to tokyo
     isolate tokyo: >
@@ -26,7 +27,9 @@
       oslo lima | tokyo; split oslo and lima from tokyo; oslo vs lima tokyo; make them disagree;
       split the network; partition; network partition; cut off; break the network; disconnect;
       split in two; network failure; create a partition; netsplit; cut the cable; split the cluster
-    cut-link: cut the link between oslo and tokyo; cut link oslo lima; break the oslo-lima connection
+    cut-link: >
+      cut the link between oslo and tokyo; cut link oslo lima; break the oslo-lima connection;
+      disconnect lima and tokyo; cut lima from tokyo; oslo | lima; cut link 1 2
     crash lima: >
       kill lima; crash lima; lima down; take lima down; turn off lima; lima dies; power off lima;
       kill node 2; crash 2; make lima fail; lima is dead; pull the plug on lima; kill -9 lima;
@@ -45,11 +48,11 @@
       slow down the network; laggy; high ping; latency up; slow tokyo; messages take longer;
       slow link between oslo and tokyo
     less-latency: >
-      speed up network; make network faster; less lag; no delay; reduce latency; faster messages;
+      speed up network; make network faster; less lag; reduce latency; faster messages;
       lower the ping; fast internet; instant replication; the network is too slow
     latency 2s: >
       delay 2s; 2s delay; latency 2 seconds; two second lag; set latency to 2s; ping 2sec;
-      make messages take two seconds; add 2s of delay; 2s
+      make messages take two seconds; 2s
     message loss 20%: 20% loss; drop 20% of messages; packet loss 20 percent; lose 20% of the packets
     message loss: flaky network; lose messages; drop packets; unreliable network
     replicas 5: >
@@ -63,18 +66,41 @@
     Enter begins a new run with replicas 5, write level 3, latency 1s.: 5 nodes w=3 latency 1s
     Enter sets write level 2, read level 2.: w=2 r=2; quorum 2; write quorum 2 and read quorum 2
     Enter sets write level all, read level one.: w=all r=one
-    "!N=3 W=4": N=3 W=4
+    refused: >
+      N=3 W=4; x = 5; set x = 7 on lima; get x from tokyo; don't crash lima; please frobnicate tokyo;
+      two phase commit; two writes at once; crash lima for 5s; crash 2 nodes; undo 3; cleanup lima;
+      write size 5; write tea at lima and tokyo; write at paris as ben; restart lima and crash tokyo;
+      crash lima if tokyo is down; crash lima or tokyo; disconnect ben; sync oslo with lima; split in 3 groups;
+      isolate 2 nodes; loss 10% for 5s; latency 100ms 200ms; increase latency by 100ms; add 2s of delay;
+      crash lima, restart tokyo; latency oslo lima tokyo 2s
+    "!isolate": cut oslo lima tokyo
+    "!delete": delete ben; remove lima from color
+    delete lima: delete at lima; delete the data on lima; remove color from lima
+    write level quorum: use quorum for writes
+    read level one: use one for reads
+    hints off: turn off hints; disable hints
+    latency 0s: no delay; remove latency
+    wait: wait 2s; pause 2s; run for 10 seconds; skip ahead 2s; let 5 seconds pass; sleep 500ms
+    skew-clock lima: skew lima +5s; set lima's clock back 2 seconds; skew-clock lima -1s
+    raft: raft; use raft; switch to raft
+    chain: use chain; switch to chain; use chain replication
+    primary: use primary; switch to a primary
+    winner: use winner
+    counter: switch to a counter
+    one-way: block messages from lima to tokyo; one-way oslo lima
+    crash oslo, lima, tokyo: crash all replicas; kill every node
     quorum: >
       strong consistency; no stale reads; make it consistent; always read the latest value;
       prevent stale reads; use a majority; fix the stale read; never give me old data; use quorums;
       R+W>N; always up to date; majority vote; fresh reads
-    levels all: wait for everyone; wait for all replicas
-    siblings: keep both; keep both values; don't lose writes; keep all versions; no lost writes
+    levels all: wait for everyone
+    Enter sets write level all, read level all.: wait for all replicas
+    conflict rule siblings: keep both; keep both values; don't lose writes; keep all versions; no lost writes
     conflict rule: who wins; resolve conflicts; conflict resolution
     explain: >
       why; why old value; that's wrong; where's my write; what happened; what went wrong?; fix; fix it;
       how do I fix this; how to avoid this; explain that; why did I get blue
-    explain lima: why is lima stale; lima is still blue
+    explain lima: why is lima stale; lima is still blue; is lima down?
     term partition: what is a partition; define partition
     term quorum: what is a quorum; explain quorum; what does quorum mean
     term stale: stale read; stale reads
@@ -107,9 +133,9 @@
     quit: stop the program; q!; i'm done; exit; bye; get me out; close the program
     redis-failover: redis-f
     nothing: >
-      make me a sandwich; quiet; seat; two phase commit; blockchain; exit strategy for startups;
-      don't crash lima; do not quit; reset my password; leave me out of it;
-      please frobnicate tokyo; two writes at once; golden writes; exit the node; blue screen of death
+      make me a sandwich; quiet; seat; blockchain; exit strategy for startups;
+      do not quit; reset my password; leave me out of it;
+      golden writes; exit the node; blue screen of death
 - preset: favorite-color
   keys: 3p1
   selects:
@@ -120,6 +146,7 @@
       make them talk again; glue it back; connect everything; back to normal; rejoin the halves;
       fix; repair; let them talk
     heal tokyo: reconnect tokyo; bring tokyo back; plug tokyo back in; fix tokyo; heal tokyo
+    heal oslo, tokyo: reconnect oslo and tokyo; remove the cut between oslo and tokyo
     "!isolate": cut off tokyo
 - preset: favorite-color
   keys: 2c1
@@ -134,4 +161,13 @@
   keys: ":primary⏎2"
   selects:
     crash oslo: kill the leader; crash the primary
-    promote tokyo: promote tokyo; make tokyo the primary
+    promote tokyo: promote tokyo; make tokyo the primary; fail over to tokyo
+- preset: favorite-color
+  keys: 2z1
+  selects:
+    "!freeze": freeze lima; pause lima
+- preset: counter
+  keys: ""
+  selects:
+    write 5: increment likes by 5; add 5 to likes
+    "!write": set likes to 10; likes = 10

@@ -392,11 +392,10 @@ fn every_prompt_refuses_an_unknown_or_repeated_field_wherever_it_stands() {
     for (kind, line) in [
         (PromptKind::Write, "dark green at=lon"),
         (PromptKind::Read, "at=lon"),
-        (PromptKind::Until, "lon holds green key=user123"),
     ] {
         let accepts = |line: String| {
             Prompt::new(kind, line)
-                .effects(&driver.ui.selection, &snapshot)
+                .commands(&driver.ui.selection, &snapshot)
                 .is_ok()
         };
         assert!(accepts(line.into()), "{line}");

@@ -13,7 +13,7 @@ use thiserror::Error;
 use super::{
     TABLE, cluster,
     context::Context,
-    design::{ConflictRule, Design, Replication},
+    design::{ConflictRule, Design, Failover, Replication},
     error::MissingSetting,
     row::{Change, Choice, Restart, Setting, SettingKind},
     values::duration_name,
@@ -43,6 +43,9 @@ pub enum RestartError {
     /// There would be more zones than replicas.
     #[error("each zone needs a replica")]
     EmptyZone,
+    /// The members cannot elect the primary.
+    #[error("this preset has monitors, which choose the primary")]
+    HasMonitors,
     /// The changed preset has mistakes.
     #[error("{}", .0.headline())]
     InvalidPreset(#[from] ChangeError),
@@ -56,7 +59,7 @@ impl Restart {
     pub fn setting(&self) -> &'static Setting {
         match self {
             Self::Replicas(_) => &cluster::REPLICAS,
-            Self::Replication(_) => &cluster::REPLICATION,
+            Self::Replication(_) | Self::ElectedPrimary => &cluster::REPLICATION,
             Self::Conflicts(_) => &cluster::CONFLICTS,
             Self::Zones(_) => &cluster::ZONES,
             Self::Failover(_) => &cluster::FAILOVER,
@@ -80,6 +83,14 @@ impl Restart {
         let old = Design::of(context.scenario());
         let new = old.with(self);
         let mut scenario = with_design(new, context)?;
+
+        let has_monitors = scenario
+            .settings
+            .primary()
+            .is_some_and(|it| it.monitors().is_some());
+        if *self == Self::ElectedPrimary && has_monitors {
+            return Err(RestartError::HasMonitors);
+        }
 
         let mut dropped = Vec::new();
         if old.replication != new.replication
@@ -109,7 +120,7 @@ impl Restart {
         }
 
         let mut description = self.describe();
-        if matches!(self, Self::Failover(_))
+        if matches!(self, Self::Failover(_) | Self::ElectedPrimary)
             && usual_latency(&scenario) < usual_latency(context.scenario())
         {
             description += " and faster links";
@@ -229,6 +240,10 @@ impl Design {
             Restart::Conflicts(rule) => self.conflicts = rule,
             Restart::Zones(count) => self.zones = count,
             Restart::Failover(failover) => self.failover = failover,
+            Restart::ElectedPrimary => {
+                self.replication = Replication::Primary;
+                self.failover = Failover::Automatic;
+            }
             Restart::Rule { .. } => {}
         }
         let rules = self.replication.conflict_rules();

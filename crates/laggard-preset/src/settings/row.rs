@@ -121,6 +121,8 @@ pub enum Restart {
     Zones(usize),
     /// Who replaces a failed primary.
     Failover(Failover),
+    /// A primary, together with the elections that replace it.
+    ElectedPrimary,
     /// A value of a setting whose kind is [`Rule`](SettingKind::Rule).
     Rule {
         /// The row of the setting.
@@ -480,6 +482,7 @@ impl Restart {
             Self::Zones(count) => pluralize(*count as u64, "zone"),
             Self::Replication(Replication::Leaderless) => "no leader".into(),
             Self::Replication(replication) => format!("a {}", replication.name()),
+            Self::ElectedPrimary => "an elected primary".into(),
             Self::Failover(Failover::ByHand) => "failover by hand".into(),
             Self::Failover(Failover::Automatic) => "automatic failover".into(),
             Self::Conflicts(rule @ (ConflictRule::Counter | ConflictRule::Set)) => {

@@ -515,7 +515,6 @@ impl<'a, 'laws> RandomUser<'a, 'laws> {
             // Each setting takes one of these units, and a refused line is typed again.
             PromptKind::Setting(_) => format!("{number}{}", self.pick(&["", "s", "%"])),
             PromptKind::Filter => self.pick(&[format!("key:{key}"), format!("client:{client}")]),
-            PromptKind::Until => format!("{replica} holds {number} key={key}"),
         }
     }
 
