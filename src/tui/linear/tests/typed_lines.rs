@@ -10,7 +10,10 @@ use laggard_sim::{
     net::LinkSelector,
 };
 use laggard_testkit::{built_in, rng, runs, sample, scenario};
-use rand::{Rng, RngExt as _, seq::IndexedRandom};
+use rand::{
+    Rng, RngExt as _,
+    seq::{IndexedRandom, IteratorRandom},
+};
 use serde_yaml::Value;
 
 use crate::tui::{
@@ -49,7 +52,8 @@ fn random_line(file: &Value, rng: &mut impl Rng) -> Vec<String> {
     let patterns = rules.choose(rng).expect("a rule").split(", + ").next();
     let patterns: Vec<&str> = patterns.expect("patterns").split(',').collect();
     let pattern = if rng.random_bool(0.15) {
-        TABLE.choose(rng).expect("an action").name
+        let actions = TABLE.iter().filter(|entry| entry.is_in_palette());
+        actions.choose(rng).expect("an action").name
     } else {
         patterns.choose(rng).expect("a pattern")
     };
@@ -251,7 +255,7 @@ fn a_line_touches_exactly_what_it_names_and_does_the_same_in_both_places() {
         }
         // In line mode, the words after `write` are its value, a single letter is a key, and
         // `down` is an arrow.
-        let has_own_meaning = ["write", "r"].contains(&&*words[0])
+        let has_own_meaning = ["write", "w", "r"].contains(&&*words[0])
             || line == "down"
             || words[0].len() == 1 && words.len() <= 2;
         let other = in_line_mode(start, &line);
