@@ -24,7 +24,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: laggard
-          image: laggard:0.2.0 # Name your own image, with `laggard` on its PATH.
+          image: laggard:0.3.0 # Name your own image, with `laggard` on its PATH.
           command:
             - laggard
             - sweep
