@@ -114,7 +114,7 @@ fn story_of(argument: &str) -> (String, String) {
 fn every_stored_run_tells_its_story_or_says_that_it_has_changed() {
     let mut changed: BTreeMap<String, ChangedStory> =
         read_yaml(&current_folder().join("changed.yaml"));
-    let changelog = current_changes();
+    let changelog = read(&repository().join("CHANGELOG.md"));
     let mut faults = Vec::new();
     for folder in stored_folders() {
         let mut stories: BTreeMap<String, String> = read_yaml(&folder.join("stories.yaml"));
@@ -127,7 +127,7 @@ fn every_stored_run_tells_its_story_or_says_that_it_has_changed() {
                 None if warnings.contains("Then:") => format!("has the warning `{warnings}`"),
                 Some(change) if now != change.now => format!("is `{now}` by now"),
                 Some(change) if !changelog.contains(&change.changelog) => {
-                    format!("needs `{}` in the changelog of {VERSION}", change.changelog)
+                    format!("needs `{}` in the changelog", change.changelog)
                 }
                 Some(_) if !warnings.contains("This run") => "has changed in silence".to_owned(),
                 _ => continue,

@@ -1,0 +1,2 @@
+favorite-color.journal: operations 2, failed 0, stale 1, converged false, answers fcd6159b
+raft.yaml: operations 2, failed 0, stale 0, converged true, answers ee612c70
