@@ -161,12 +161,13 @@ impl Ui {
         // "Write 2" writes a value, and "read 2" names a replica.
         let is_operation = matches!(&words[..], [verb, it] if keys::named(&verb.text).is_some() && it.number().or(it.replica().and(Some(""))).is_some());
         let setting = match text.split_once(' ') {
+            _ if is_operation => None,
             Some((_, rest)) if words.first().is_some_and(|it| it.is_in("set")) => {
                 self.typed_setting_entry(rest, &[], snapshot)
             }
             _ => self.typed_setting_entry(text, index, snapshot),
         };
-        let mut refused = match setting.filter(|_| !is_operation) {
+        let mut refused = match setting {
             Some(Ok(entry)) => return LineMeaning::Entry(entry),
             other => other.and_then(Result::err),
         };
@@ -194,12 +195,11 @@ impl Ui {
         if let Some(entry) = used_value(&words, index) {
             return LineMeaning::Entry(entry.clone());
         }
-        match self
-            .setting_line_entry(&words, snapshot)
-            .filter(|_| !is_operation)
-        {
-            Some(Ok(entry)) => return LineMeaning::Entry(entry),
-            other => refused = other.and_then(Result::err).or(refused),
+        if !is_operation && let Some(setting) = self.setting_line_entry(&words, snapshot) {
+            match setting {
+                Ok(entry) => return LineMeaning::Entry(entry),
+                Err(why) => refused = Some(why),
+            }
         }
         // A mistake in "read cart at lima" is no wrong read level.
         let is_request = words

@@ -237,12 +237,11 @@ impl<'a> Wish<'a> {
         {
             return Err(refusal("only a key can be deleted"));
         }
-        let home = target
-            .client
-            .and_then(|client| self.snapshot.replica_of_client(client));
-        target.replica = target
-            .replica
-            .or(home.filter(|_| !self.ui.selection.is_routed));
+        if let (None, Some(client), false) =
+            (target.replica, target.client, self.ui.selection.is_routed)
+        {
+            target.replica = self.snapshot.replica_of_client(client);
+        }
         let client = target.client.take().map(|client| view.names.client(client));
         let fields = [
             ("key", Some(view.key_name(key))),

@@ -247,8 +247,10 @@ fn name_of(word: &Word, snapshot: &Snapshot) -> Option<WordKind> {
         (view.keys.iter().enumerate()).map(|(at, key)| (&**key, WordKind::Key(KeyId::at(at)))),
     );
     // A client may be called "you".
-    let clients = view.active_clients().filter(|_| !word.is_filler());
-    names.extend(clients.map(|(id, client)| (&*client.name, WordKind::Client(id))));
+    if !word.is_filler() {
+        let clients = view.active_clients();
+        names.extend(clients.map(|(id, client)| (&*client.name, WordKind::Client(id))));
+    }
     let is_form = |name: &str, kind: &WordKind| match kind {
         WordKind::Replica(node) => {
             word.is_in("leader") && view.replica(*node).role.is_some_and(ReplicaRole::is_leader)

@@ -112,10 +112,12 @@ impl Outcome {
         };
         let state = |it: &Snapshot, a, b| (it.view.link_cut(a, b), it.view.has_wall(a, b));
         let mut changed_links = Vec::new();
-        for a in before
-            .node_ids()
-            .filter(|_| log.len() > old_count && !is_new)
-        {
+        let compared = if log.len() > old_count && !is_new {
+            REPLICAS.len()
+        } else {
+            0
+        };
+        for a in (0..compared).map(NodeId::at) {
             let others = before.node_ids().filter(|b| a < *b);
             let changed = others.filter(|b| state(before, a, *b) != state(after, a, *b));
             changed_links.extend(changed.map(|b| [a, b]));
