@@ -1,6 +1,6 @@
 //! The command line. It starts the commands, prints their errors and decides the exit status.
 //!
-//! Standard output carries only results, and a closed pipe ends the program quietly.
+//! Standard output carries only results, and a closed pipe never turns a failure into a success.
 //!
 //! There are two entry points: `native` for the installed program, and `web` for the web page. The
 //! other modules serve both, and call the one that is compiled `edition`.

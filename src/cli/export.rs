@@ -7,9 +7,9 @@ mod selection;
 
 use std::sync::Arc;
 
-use laggard_export::{ExportError, ExportFormat, ExportedRun};
+use laggard_export::{ExportError, ExportFormat, ExportedRun, ShivizLimit};
 use laggard_preset::problem::{nearest, quoted};
-use laggard_run::{Timeline, check::run_history::Unmodelled};
+use laggard_run::check::run_history::Unmodelled;
 use laggard_sim::{Seed, scenario::Scenario};
 
 use self::selection::Selection;
@@ -17,8 +17,8 @@ use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
     error::{CliError, CliResult},
     input::{apply_seed, load_story},
-    long_run::with_progress_message,
-    output::{print_error, print_result},
+    long_run::{warn_of_early_end, with_progress_message},
+    output::print,
 };
 
 /// The reason why a run is not exported.
@@ -43,6 +43,8 @@ enum ExportRefusal {
     Unmodelled(Unmodelled),
     #[error("{reason}\nhelp: export a shorter run")]
     TooLong { reason: String },
+    #[error("{0}\nhelp: export a shorter run, or use --format json, csv or edn")]
+    TooLarge(ShivizLimit),
 }
 
 fn key_help(key: &str, known: &[String]) -> String {
@@ -74,6 +76,7 @@ fn export_error(error: ExportError, key: &str) -> CliError {
             known: keys.iter().map(ToString::to_string).collect(),
         },
         ExportError::Unmodelled(reason) => ExportRefusal::Unmodelled(reason),
+        ExportError::TooLarge(limit) => ExportRefusal::TooLarge(limit),
         ExportError::CannotReplay(reason) => ExportRefusal::TooLong {
             reason: reason.to_string(),
         },
@@ -104,7 +107,9 @@ fn export_picture(
     args: &ExportArgs,
     draw: fn(&Selection, &PictureArgs) -> CliResult<String>,
 ) -> CliResult {
-    print_result(&draw(&Selection::of(args)?, &args.picture)?)
+    let selection = Selection::of(args)?;
+    print(&draw(&selection, &args.picture)?);
+    Ok(selection.status)
 }
 
 /// Returns the preset with the changes of `--set`, and the seed of its run.
@@ -115,21 +120,6 @@ fn changed_preset(args: &ExportArgs) -> CliResult<(Arc<Scenario>, Seed)> {
     let scenario = apply_seed(scenario, args.seed.value.map(Seed))?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
     Ok((scenario, seed))
-}
-
-/// Says so if the run has ended because its program failed or its messages piled up.
-fn warn_of_halt(timeline: &Timeline) {
-    let end = timeline.position().time;
-    if let Some(failure) = timeline.simulation().program_failure() {
-        print_error(&format!(
-            "warning: the run ends at {end}, because the program has failed: {failure}"
-        ));
-    } else if let Some(flood) = timeline.simulation().flood() {
-        let remedy = flood.remedy();
-        print_error(&format!(
-            "warning: the run ends at {end}, because {flood}; {remedy}"
-        ));
-    }
 }
 
 fn refuse_picture_options(args: &ExportArgs) -> CliResult<()> {
@@ -149,18 +139,12 @@ fn export_history(args: &ExportArgs, format: ExportFormat) -> CliResult {
     let exported = with_progress_message(&args.preset, &scenario, || {
         ExportedRun::from_scenario(&scenario, seed, format)
     });
-    if exported.timeline.simulation().halt().is_some() {
-        warn_of_halt(&exported.timeline);
-    } else if laggard_run::is_cut_off(&exported.timeline) {
-        let end = exported.timeline.position().time;
-        print_error(&format!(
-            "warning: the run is too long, so the export ends at {end}"
-        ));
-    }
+    let status = warn_of_early_end(&exported.timeline);
 
     let key = args.key.as_deref();
     let text = exported
         .text(format, key)
         .map_err(|error| export_error(error, key.unwrap_or_default()))?;
-    print_result(&text)
+    print(&text);
+    Ok(status)
 }

@@ -11,7 +11,7 @@ use super::{
     args::ScreenArgs,
     error::CliResult,
     input::{apply_seed, load_quietly},
-    output::{flush, print},
+    output::{end_with_reader, flush, print},
     quit::LastSave,
     screen::choose_course,
 };
@@ -95,6 +95,7 @@ fn decode_line(line: &[u8]) -> Result<Cow<'_, str>, EncodingError> {
 pub(super) fn answer_lines(
     mut answer: impl FnMut(&str) -> ControlFlow<(), Vec<UnsavedWork>> + 'static,
 ) -> CliResult {
+    end_with_reader();
     flush();
     let refusal = Rc::new(Cell::new(None));
     let found = Rc::clone(&refusal);

@@ -8,9 +8,10 @@ use std::{
     time::Duration,
 };
 
+use laggard_run::{Outcome, Timeline, is_cut_off};
 use laggard_sim::{scenario::Scenario, work};
 
-use super::{args::WorkArg, output::print_error};
+use super::{args::WorkArg, error::exit_code, output::print_error};
 
 /// A workload with more operations gets a warning before the run begins.
 const MANY_OPERATIONS: u64 = 200_000;
@@ -65,6 +66,26 @@ pub(super) fn with_progress_message<T>(
         );
     }
     with_delayed_message(&format!("{name} is still running"), work)
+}
+
+/// Warns if the run has ended before its script. Returns the exit status of a command whose result
+/// needs all of the run. A program that has failed ends its run for good, so that result is whole.
+pub(super) fn warn_of_early_end(timeline: &Timeline) -> u8 {
+    if !is_cut_off(timeline) {
+        return 0;
+    }
+    let simulation = timeline.simulation();
+    let (reason, outcome) = match (simulation.program_failure(), simulation.flood()) {
+        (Some(failure), _) => (format!("the program has failed: {failure}"), Outcome::Holds),
+        (_, Some(flood)) => (format!("{flood}; {}", flood.remedy()), Outcome::Unknown),
+        _ => (
+            "it is too long; shorten its longest pause".to_owned(),
+            Outcome::Unknown,
+        ),
+    };
+    let end = timeline.position().time;
+    print_error(&format!("warning: the run ends at {end}, because {reason}"));
+    exit_code(outcome)
 }
 
 /// Calls `work`, and prints `message` on a terminal if that turns out to be slow.

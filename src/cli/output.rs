@@ -1,12 +1,12 @@
 //! Writes to standard output, standard error and output files. If the reader of a pipe goes away,
-//! as in `laggard run … | head`, the program ends quietly.
+//! as in `laggard run … | head`, the rest is discarded quietly, and the command keeps its exit status.
 
 use std::{
     io::{self, BufWriter, Stdout, Write},
     path::{Path, PathBuf},
     sync::{
         LazyLock, Mutex, MutexGuard, PoisonError,
-        atomic::{AtomicU8, Ordering},
+        atomic::{AtomicBool, AtomicU8, Ordering},
     },
 };
 
@@ -34,6 +34,8 @@ pub(super) enum FileError {
 #[error("standard output could not be written: {0}")]
 struct StdoutError(io::Error);
 
+/// The status that a shell reports for a program that SIGPIPE has ended.
+const EXIT_CLOSED_PIPE: i32 = 141;
 const BUFFER_BYTES: usize = 64 * 1024;
 /// The limit of [`REDIRECTED`].
 const MAX_REDIRECTED_BYTES: usize = 1 << 30;
@@ -42,6 +44,9 @@ static STDOUT: LazyLock<Mutex<BufWriter<Stdout>>> =
     LazyLock::new(|| Mutex::new(BufWriter::with_capacity(BUFFER_BYTES, io::stdout())));
 /// The text that has been printed for the file of `-o`, while [`redirect`] runs a command.
 static REDIRECTED: Mutex<Option<String>> = Mutex::new(None);
+/// True if the command has no further use once nobody reads its output.
+static ENDS_WITH_READER: AtomicBool = AtomicBool::new(false);
+static IS_READER_GONE: AtomicBool = AtomicBool::new(false);
 static FAILED_WRITE_STATUS: AtomicU8 = AtomicU8::new(EXIT_REFUSED);
 
 /// Flushes standard output when it is dropped, even after a panic.
@@ -58,6 +63,11 @@ impl Drop for OutputGuard {
 #[cfg(feature = "native")]
 pub(super) fn set_failed_write_status(status: u8) {
     FAILED_WRITE_STATUS.store(status, Ordering::Relaxed);
+}
+
+/// Lets a command that may never end stop at a closed pipe.
+pub(super) fn end_with_reader() {
+    ENDS_WITH_READER.store(true, Ordering::Relaxed);
 }
 
 /// Prints to standard output. The text is buffered until [`flush`], an error message or the end of
@@ -79,14 +89,20 @@ pub(super) fn flush() {
     write_or_exit(Write::flush);
 }
 
-/// Calls `write`, and ends the program if it fails, because nobody could read further results. A
-/// closed pipe does not count as an error.
+/// Calls `write`, and ends the program if it fails. A closed pipe is no error.
 fn write_or_exit(write: impl FnOnce(&mut BufWriter<Stdout>) -> io::Result<()>) {
+    if IS_READER_GONE.load(Ordering::Relaxed) {
+        return;
+    }
     if let Err(error) = write(&mut STDOUT.lock().unwrap_or_else(PoisonError::into_inner)) {
+        let is_closed = error.kind() == io::ErrorKind::BrokenPipe;
+        if is_closed && !ENDS_WITH_READER.load(Ordering::Relaxed) {
+            return IS_READER_GONE.store(true, Ordering::Relaxed);
+        }
         #[cfg(feature = "native")]
         laggard_program::end_all_processes();
-        if error.kind() == io::ErrorKind::BrokenPipe {
-            std::process::exit(0);
+        if is_closed {
+            std::process::exit(EXIT_CLOSED_PIPE);
         }
         let _ = writeln!(io::stderr(), "{}", CliError::from(StdoutError(error)));
         std::process::exit(FAILED_WRITE_STATUS.load(Ordering::Relaxed).into());

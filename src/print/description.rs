@@ -59,8 +59,9 @@ fn describe_run(snapshot: &Snapshot) -> String {
     }
     let steps = cache_steps(snapshot).into_iter();
     sentences.extend(steps.map(|step| format!("{}.", step.trim_start())));
-    if view.sides.len() > 1 {
-        let sides = view.sides.iter().map(|side| {
+    let sides = snapshot.sides();
+    if sides.len() > 1 {
+        let sides = sides.iter().map(|side| {
             let names = side.iter().map(|node| view.replica_name(*node).to_owned());
             name_list(&names.collect::<Vec<_>>())
         });

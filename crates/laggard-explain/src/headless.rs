@@ -40,10 +40,20 @@ pub fn trace(
     seed: Seed,
     on_fact: impl FnMut(&Timeline, &Fact),
 ) -> RunReport {
+    trace_within(scenario, seed, RunOptions::default().max_steps, on_fact)
+}
+
+/// Works like [`trace`], but cuts the run off after `max_steps`.
+pub fn trace_within(
+    scenario: &Arc<Scenario>,
+    seed: Seed,
+    max_steps: u64,
+    on_fact: impl FnMut(&Timeline, &Fact),
+) -> RunReport {
     let options = RunOptions {
+        max_steps,
         detail: RunDetail::Trace,
         describe_failure,
-        ..RunOptions::default()
     };
     run_with(scenario, seed, options, on_fact)
 }

@@ -82,7 +82,7 @@ pub use conflicts::{VersionConflict, conflicting_write, find_conflicts, kept_con
 pub use diagnosis::delivery::preview_deliveries;
 pub use explanation::Explanation;
 pub use fitting_model::fit_despite_sessions_text;
-pub use headless::{describe_failure, measure, run, trace};
+pub use headless::{describe_failure, measure, run, trace, trace_within};
 pub use lagging_replica::lagging_replica;
 pub use message_label::MessageLabel;
 pub use narrate::{EventCategory, EventLine, Narrator, node_of, operation_of};

@@ -34,7 +34,7 @@ mod shiviz;
 mod words;
 
 pub use json_parts::{PositionJson, json_document, json_line, value_json};
-pub use run::{ExportError, ExportFormat, ExportedRun, find_key};
+pub use run::{ExportError, ExportFormat, ExportedRun, ShivizLimit, find_key};
 
 #[cfg(test)]
 mod tests;

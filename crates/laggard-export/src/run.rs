@@ -1,12 +1,12 @@
 //! Records a run for export.
 
-use std::sync::Arc;
+use std::{fmt, sync::Arc};
 
 use laggard_run::{
     CannotTravel, Timeline,
     check::run_history::{Recorder, RunHistory, Unmodelled},
 };
-use laggard_sim::{Fact, KeyId, Seed, Simulation, scenario::Scenario};
+use laggard_sim::{Fact, KeyId, Seed, Simulation, scenario::Scenario, units::group_digits};
 use serde::Deserialize;
 
 use super::{csv, edn, json, shiviz};
@@ -46,6 +46,48 @@ pub enum ExportError {
     Unmodelled(Unmodelled),
     /// The timeline has forgotten the beginning of the run.
     CannotReplay(CannotTravel),
+    /// The log for ShiViz would be too large.
+    TooLarge(ShivizLimit),
+}
+
+/// The most steps of a run whose log ShiViz can draw. Each event has a vector clock with an entry for
+/// each replica and client, so the limit falls as they become more.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ShivizLimit {
+    hosts: u64,
+}
+
+impl ShivizLimit {
+    const STEPS_TIMES_HOSTS: u64 = 500_000;
+
+    /// Checks that ShiViz can draw `run`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the run has too many steps.
+    pub fn check(run: &Timeline) -> Result<(), ExportError> {
+        let simulation = run.simulation();
+        let hosts = (simulation.replicas().len() + simulation.clients().len()) as u64;
+        let limit = Self { hosts };
+        if run.position().step > limit.steps() {
+            return Err(ExportError::TooLarge(limit));
+        }
+        Ok(())
+    }
+
+    fn steps(self) -> u64 {
+        Self::STEPS_TIMES_HOSTS / self.hosts
+    }
+}
+
+impl fmt::Display for ShivizLimit {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (steps, hosts) = (group_digits(self.steps()), self.hosts);
+        write!(
+            out,
+            "ShiViz cannot draw more than {steps} steps for {hosts} replicas and clients"
+        )
+    }
 }
 
 /// Returns the key called `name`.
@@ -66,7 +108,10 @@ impl ExportedRun {
     pub fn from_scenario(scenario: &Arc<Scenario>, seed: Seed, format: ExportFormat) -> Self {
         Self::record(scenario, format, |each| {
             if format == ExportFormat::Shiviz {
-                laggard_explain::trace(scenario, seed, each).timeline
+                // A longer log is refused, so the rest of its run need not be played.
+                let hosts = (scenario.replicas.len() + scenario.clients.len()) as u64;
+                let too_many = ShivizLimit { hosts }.steps() + 1;
+                laggard_explain::trace_within(scenario, seed, too_many, each).timeline
             } else {
                 laggard_explain::run(scenario, seed, each).timeline
             }
@@ -116,12 +161,16 @@ impl ExportedRun {
     ///
     /// # Errors
     ///
-    /// Fails if `key` does not exist, or if EDN cannot express the history.
+    /// Fails if `key` does not exist, if EDN cannot express the history, or if it is too long for
+    /// ShiViz.
     pub fn text(&self, format: ExportFormat, key: Option<&str>) -> Result<String, ExportError> {
         let simulation = self.timeline.simulation();
         let key = key.map(|name| find_key(simulation, name)).transpose()?;
         match format {
-            ExportFormat::Shiviz => Ok(self.shiviz.clone().unwrap_or_default()),
+            ExportFormat::Shiviz => {
+                ShivizLimit::check(&self.timeline)?;
+                Ok(self.shiviz.clone().unwrap_or_default())
+            }
             ExportFormat::Edn => {
                 edn::text(&self.history, key, simulation).map_err(ExportError::Unmodelled)
             }

@@ -50,9 +50,14 @@ pub(crate) fn outcome_name(outcome: HistoryOutcome) -> &'static str {
 /// Returns the name of a fault and a description of what it affected.
 pub(crate) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'static str, String) {
     match kind {
-        FaultKind::Partition { id, name, shape } => (
+        FaultKind::Partition {
+            id,
+            name,
+            shape,
+            has_unnamed_side,
+        } => (
             "partition",
-            partition_text(*id, name.as_deref(), shape, names),
+            partition_text(*id, name.as_deref(), shape, *has_unnamed_side, names),
         ),
         FaultKind::Healed { id, .. } => ("heal", partition_name(*id)),
         FaultKind::Node { node, fault, .. } => (fault.info().name, names.node(*node).to_owned()),

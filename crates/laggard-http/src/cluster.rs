@@ -42,7 +42,7 @@ pub(crate) struct ClusterSummary<'a> {
     /// The partitions and cut links, oldest first.
     partitions: Vec<PartitionSummary<'a>>,
     replicas: Vec<ReplicaSummary<'a>>,
-    /// Groups of replicas that reach each other, also by way of others.
+    /// The sides of the partition, from left to right on the screen. A cut link makes no sides.
     sides: Vec<Vec<&'a str>>,
     /// The time of the simulation, in seconds.
     time_s: f64,
@@ -161,8 +161,8 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
             "stopped"
         },
         replicas: replicas.collect(),
-        sides: view
-            .sides
+        sides: snapshot
+            .sides()
             .iter()
             .map(|side| side.iter().map(name).collect())
             .collect(),

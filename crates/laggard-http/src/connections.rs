@@ -34,6 +34,7 @@ use tokio::{
 use tracing::{debug, warn};
 
 use crate::{
+    origin::is_forwarded,
     peer_limits::PeerLimits,
     problem::HttpError,
     resource::{MAX_BODY, body_error},
@@ -59,9 +60,6 @@ const MAX_BUFFER: usize = 16 * 1_024;
 const LINGER_TIME: Duration = Duration::from_secs(2);
 /// The number of bytes that the server reads at most during [`LINGER_TIME`].
 const LINGER_BYTES: u64 = 16 * 1_024 * 1_024;
-
-/// The headers with which a proxy or a tunnel marks a request that it passes on.
-const PROXY_HEADERS: [&str; 4] = ["forwarded", "via", "x-forwarded-for", "x-real-ip"];
 
 /// Marks a request that a program on the server's own machine has sent.
 #[derive(Debug, Clone, Copy)]
@@ -146,10 +144,7 @@ async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Opti
     let routes = routes.map(TowerToHyperService::new);
     let handler = service_fn(|mut request: Request<Incoming>| {
         request.extensions_mut().insert(Arc::clone(&peer));
-        let is_forwarded = PROXY_HEADERS
-            .iter()
-            .any(|name| request.headers().contains_key(*name));
-        if is_local && !is_forwarded {
+        if is_local && !is_forwarded(request.headers()) {
             request.extensions_mut().insert(OwnMachine);
         }
         let response = routes.as_ref().map(|routes| routes.call(request));

@@ -6,7 +6,7 @@ use axum::{
     http::{StatusCode, header},
     response::IntoResponse as _,
 };
-use laggard_export::{ExportError, ExportFormat, ExportedRun};
+use laggard_export::{ExportError, ExportFormat, ExportedRun, ShivizLimit};
 use laggard_run::Timeline;
 use laggard_sim::units::group_digits;
 use serde::Deserialize;
@@ -21,9 +21,6 @@ use crate::{
 const MAX_OPERATIONS: u64 = 100_000;
 /// The most steps that are replayed for a history, which takes a few seconds.
 const MAX_STEPS: u64 = 10_000_000;
-/// The limit for the steps times the hosts of a ShiViz log, in which each event has a vector clock
-/// with an entry for each host.
-const MAX_SHIVIZ_SIZE: u64 = 500_000;
 const TOO_LONG_ADVICE: &str =
     "Record your program's own operations, or follow new events with GET /events.";
 
@@ -68,26 +65,27 @@ pub(crate) async fn history(
 
 /// Fails if the history of `run` would take too much time or memory.
 fn check_size(run: &Timeline, format: ExportFormat) -> HttpResult<()> {
-    let check = |what: &str, count: u64, limit: u64, advice: &'static str| {
+    let check = |what: &str, count: u64, limit: u64| {
         if count <= limit {
             return Ok(());
         }
         let (count, limit) = (group_digits(count), group_digits(limit));
         let detail = format!("The history has {count} {what}, and the limit is {limit}.");
-        Err(HttpError::new(StatusCode::CONFLICT, detail, advice))
+        Err(HttpError::new(
+            StatusCode::CONFLICT,
+            detail,
+            TOO_LONG_ADVICE,
+        ))
     };
     let tally = &run.ledger().tally;
     let operations = tally.reads + tally.writes + tally.refused + tally.timed_out;
-    check("operations", operations, MAX_OPERATIONS, TOO_LONG_ADVICE)?;
+    check("operations", operations, MAX_OPERATIONS)?;
     let steps = run.position().step;
-    check("steps", steps, MAX_STEPS, TOO_LONG_ADVICE)?;
-    if format != ExportFormat::Shiviz {
-        return Ok(());
+    check("steps", steps, MAX_STEPS)?;
+    if format == ExportFormat::Shiviz {
+        ShivizLimit::check(run)?;
     }
-    let hosts = (run.simulation().replicas().len() + run.simulation().clients().len()) as u64;
-    let what = format!("steps for {hosts} replicas and clients");
-    let advice = "ShiViz cannot draw that much. Ask for format=json, csv or edn.";
-    check(&what, steps, MAX_SHIVIZ_SIZE / hosts, advice)
+    Ok(())
 }
 
 impl From<ExportError> for HttpError {
@@ -100,6 +98,10 @@ impl From<ExportError> for HttpError {
                     "The cluster has no such key.",
                     advice,
                 )
+            }
+            ExportError::TooLarge(limit) => {
+                let advice = "Ask for format=json, csv or edn.";
+                Self::new(StatusCode::CONFLICT, format!("{limit}."), advice)
             }
             ExportError::Unmodelled(why) => {
                 let advice = "Ask for another key (?key=NAME), or for format=json, which can express every run.";

@@ -1,4 +1,5 @@
-//! Refuses requests for another host, and requests that a page of another site makes a browser send.
+//! Refuses requests for another host, requests that a page of another site makes a browser send, and
+//! forwarded requests to a server without codes.
 
 use std::net::IpAddr;
 
@@ -15,7 +16,30 @@ const FETCH_DESTINATION: HeaderName = HeaderName::from_static("sec-fetch-dest");
 /// The paths that another site may link to. None of them runs an operation or takes a slot.
 const LINKABLE_PATHS: [&str; 3] = ["/", "/notes", "/openapi.json"];
 
+/// The headers with which a proxy or a tunnel marks a request that it passes on.
+const PROXY_HEADERS: [&str; 7] = [
+    "forwarded",
+    "via",
+    "x-forwarded-for",
+    "x-forwarded-host",
+    "x-forwarded-proto",
+    "x-real-ip",
+    "cf-connecting-ip",
+];
+
+pub(crate) fn is_forwarded(headers: &HeaderMap) -> bool {
+    PROXY_HEADERS.iter().any(|name| headers.contains_key(*name))
+}
+
 pub(crate) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<()> {
+    // Without codes, every sender is the teacher.
+    if server.codes.is_none() && is_forwarded(&request.headers) {
+        let detail =
+            "The request comes through a proxy or a tunnel, and this server has no access codes.";
+        let advice =
+            "Start laggard with the address `lan`, as in --serve=lan, which asks for codes.";
+        return Err(HttpError::new(StatusCode::FORBIDDEN, detail, advice));
+    }
     let host = parse_host(&request.headers).ok_or_else(|| {
         let advice = "Send the address that laggard printed, once: Host: 127.0.0.1:8080.";
         HttpError::bad_request("A request needs exactly one valid Host header.", advice)

@@ -72,6 +72,7 @@ impl<'a> Motion<'a> {
             key,
             from,
             end,
+            ..
         } = selection;
         let board = Storyboard::of(report, from.time, end.position.time);
         let replay = Replay::new(report, *key);

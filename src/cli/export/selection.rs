@@ -2,14 +2,19 @@
 
 use laggard_export::find_key;
 use laggard_live::Snapshot;
-use laggard_run::RunReport;
+use laggard_run::{RunReport, is_cut_off};
 use laggard_sim::{KeyId, RunPosition, SimTime};
 use laggard_support::text::pluralize;
 use laggard_widgets::diagram::Timeline;
 
 use super::export_error;
 use crate::{
-    cli::{args::ExportArgs, error::CliResult, input::parse_time, long_run::with_progress_message},
+    cli::{
+        args::ExportArgs,
+        error::CliResult,
+        input::parse_time,
+        long_run::{warn_of_early_end, with_progress_message},
+    },
     print::replay::{Moment, Replay},
 };
 
@@ -30,6 +35,10 @@ enum SelectionError {
          help: leave --act out"
     )]
     NoActs,
+    #[error(
+        "--sentence {number}: the run has ended before that sentence\nhelp: choose an earlier one"
+    )]
+    CutOff { number: usize },
     #[error("--sentence {number}: the script has {}\nhelp: {help}", pluralize(*.count as u64, "sentence"))]
     NoSuchSentence {
         number: usize,
@@ -53,6 +62,8 @@ pub(super) struct Selection {
     pub(super) from: RunPosition,
     /// The moment to draw, or the end of the recording.
     pub(super) end: Moment,
+    /// The exit status, which tells whether the run was cut off before that moment.
+    pub(super) status: u8,
 }
 
 impl Selection {
@@ -70,7 +81,7 @@ impl Selection {
         let report = with_progress_message(&args.preset, &scenario, || {
             laggard_explain::run(&scenario, seed, |_, _| {})
         });
-        super::warn_of_halt(&report.timeline);
+        let status = warn_of_early_end(&report.timeline);
         let find = |name| {
             find_key(report.timeline.simulation(), name).map_err(|error| export_error(error, name))
         };
@@ -89,7 +100,10 @@ impl Selection {
             let end = end.position.time;
             return Err(SelectionError::BeginsAfterEnd { from, end }.into());
         }
+        let is_reached =
+            args.picture.sentence.is_some() || at.is_some_and(|at| at < report.timeline.end().time);
         let mut selection = Self {
+            status: if is_reached { 0 } else { status },
             report,
             key,
             from: RunPosition {
@@ -138,6 +152,9 @@ impl Selection {
 fn sentence(report: &RunReport, number: usize) -> Result<Moment, SelectionError> {
     Moment::of_sentences(report).nth(number - 1).ok_or_else(|| {
         let count = report.said.len();
+        if is_cut_off(&report.timeline) {
+            return SelectionError::CutOff { number };
+        }
         let help = match count {
             0 => "choose a moment with --at".to_owned(),
             _ => format!("write a number from 1 to {count}, as the screen counts them"),

@@ -21,8 +21,8 @@ use crate::{
     cli::{
         error::CliResult,
         input::{EmptyLessonList, expand_lesson_lists, find_lesson, load_story, read_file},
-        long_run::with_progress_message,
-        output::print_result,
+        long_run::{warn_of_early_end, with_progress_message},
+        output::print,
     },
     course::{lessons::lesson_name, parts::Part},
     link::RunLink,
@@ -114,14 +114,18 @@ pub(super) fn handout(args: &HandoutArgs, format: HandoutFormatArg) -> CliResult
     let lessons = names.iter().map(|name| LoadedLesson::load(name));
     let lessons = lessons.collect::<CliResult<Vec<_>>>()?;
     let first = lessons.first().ok_or(EmptyLessonList)?;
+    let mut status = 0;
     let text = match (&args.playable, format) {
         (Some(_), _) if names.len() > 1 => return Err(SeveralAsPage(args.lesson.clone()).into()),
         (Some(page), _) => playable(page, &play(first, args).reference.link)?,
-        (None, HandoutFormatArg::Markdown) => sheets(args, &lessons, Markup::Markdown)?,
-        (None, HandoutFormatArg::Html) => sheets(args, &lessons, Markup::Html)?,
+        (None, HandoutFormatArg::Markdown) => {
+            sheets(args, &lessons, Markup::Markdown, &mut status)?
+        }
+        (None, HandoutFormatArg::Html) => sheets(args, &lessons, Markup::Html, &mut status)?,
         (None, HandoutFormatArg::Moodle) => quiz(args, &lessons)?,
     };
-    print_result(&text)
+    print(&text);
+    Ok(status)
 }
 
 fn check_quiz_options(args: &HandoutArgs, format: HandoutFormatArg) -> Result<(), QuizOptionError> {
@@ -136,13 +140,20 @@ fn check_quiz_options(args: &HandoutArgs, format: HandoutFormatArg) -> Result<()
 }
 
 /// Returns the worksheet or the exam for the `loaded` lessons, of which there is at least one.
-fn sheets(args: &HandoutArgs, loaded: &[LoadedLesson], markup: Markup) -> CliResult<String> {
+/// Raises the exit `status` if a run is cut off.
+fn sheets(
+    args: &HandoutArgs,
+    loaded: &[LoadedLesson],
+    markup: Markup,
+    status: &mut u8,
+) -> CliResult<String> {
     if args.versions.is_some() || loaded.iter().all(LoadedLesson::has_only_problems) {
         return exam(args, loaded, markup);
     }
     let mut lessons = Vec::new();
     for lesson in loaded {
         let content = play(lesson, args);
+        *status = warn_of_early_end(&content.report.timeline).max(*status);
         if content.events.is_empty() && lesson.is_silent() {
             return Err(NothingToPrint::Worksheet(lesson.preset.clone()).into());
         }

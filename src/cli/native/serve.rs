@@ -32,7 +32,9 @@ const MAX_FAREWELL_TIME: Duration = Duration::from_secs(1);
 /// The reason why `--resume` fails.
 #[derive(Debug, thiserror::Error)]
 enum ResumeError {
-    #[error("there is no session to resume\nhelp: start one with: laggard serve PRESET")]
+    #[error(
+        "there is no session of a server to resume\nhelp: start one with: laggard serve PRESET"
+    )]
     NoSession,
     #[error("{} cannot be resumed: {source}\nhelp: leave out --resume to begin a new session", .path.display())]
     Unreadable {
@@ -161,13 +163,21 @@ fn find_run(
     Ok((scenario, None))
 }
 
-/// Returns the last session of `preset`, and warns of newer journals that cannot be read.
+/// Returns the last session of `preset`, or else the last one that had a server. Warns of newer
+/// journals that cannot be read.
 fn last_session(folder: &JournalFolder, preset: Option<&Scenario>) -> Option<EndedSession> {
-    let session = folder.last_session(preset);
+    let mut sessions = folder.ended_sessions(preset);
+    let session = sessions.find(|session| preset.is_some() || may_have_served(session));
     for warning in folder.skip_warnings(session.as_ref()) {
         print_error(&format!("warning: {warning}"));
     }
     session
+}
+
+/// A journal that cannot be opened counts too, so that its error is reported.
+fn may_have_served(session: &EndedSession) -> bool {
+    let saved = session.open().ok();
+    saved.is_none_or(|(saved, _)| saved.state::<ServerState>(StatePart::Server).is_some())
 }
 
 /// Replays the session, and returns when that is done. Meanwhile, requests wait at the port.

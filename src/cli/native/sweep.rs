@@ -29,8 +29,8 @@ use crate::cli::{
     error::{CliError, CliResult},
     input::{apply_changes, apply_option, load},
     output::{
-        FileError, check_file, flush, print, print_error, prints_to_terminal, redirect,
-        set_failed_write_status,
+        FileError, check_file, end_with_reader, flush, print, print_error, prints_to_terminal,
+        redirect, set_failed_write_status,
     },
     program::with_program_after_changes,
 };
@@ -229,6 +229,7 @@ fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
     let output_file = args.result.output.file.path();
     check_shard_output(args, output)?;
     set_failed_write_status(EXIT_INCOMPLETE);
+    end_with_reader();
     let preset = load(args.preset.as_deref().expect("clap requires a preset"))?;
     let scenario = apply_changes(Arc::clone(&preset), &args.set.values)?;
     let variants = variants_with_program(&preset, &scenario, args)?;

@@ -41,7 +41,7 @@ pub struct HandoutContent {
     pub items: Vec<HandoutItem>,
     /// Every event of the run.
     pub events: Vec<EventLine>,
-    report: RunReport,
+    pub(crate) report: RunReport,
 }
 
 /// A command that a handout suggests to its reader.

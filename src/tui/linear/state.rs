@@ -181,8 +181,9 @@ pub(crate) fn state_lines(snapshot: &Snapshot, selected: NodeId) -> Vec<String> 
 
     lines.extend(cut_sentences(snapshot));
     let view = &snapshot.view;
-    if view.sides.len() > 1 {
-        let sides = sides_text(&view.sides, &view.names);
+    let sides = snapshot.sides();
+    if sides.len() > 1 {
+        let sides = sides_text(&sides, &view.names);
         lines.push(format!("A partition: {sides}."));
     }
     for (key, lost) in snapshot.lost_writes() {
@@ -209,11 +210,13 @@ pub(crate) fn cut_sentences(snapshot: &Snapshot) -> Vec<String> {
             replica_cuts += 1;
         }
     }
-    if view.sides.len() <= 1 && replica_cuts > 0 {
+    if snapshot.sides().len() <= 1 && replica_cuts > 0 {
         let count = pluralize(replica_cuts, "link");
-        sentences.push(format!(
-            "{count} partitioned; every replica still reaches every other by some route."
-        ));
+        let reach = match view.sides.len() {
+            0 | 1 => "every replica still reaches every other by some route".to_owned(),
+            _ => format!("no route joins {}", sides_text(&view.sides, &view.names)),
+        };
+        sentences.push(format!("{count} partitioned; {reach}."));
     }
     sentences
 }

@@ -286,7 +286,11 @@ fn has_true_colours(moment: &Moment) -> Verdict {
         return Ok(());
     }
     let state = diagram.state_before(past);
-    for node in snapshot.node_ids() {
+    // A question leaves out the rows that would tell what its replica holds.
+    for node in snapshot
+        .node_ids()
+        .filter(|node| snapshot.hidden_replica() != Some(*node))
+    {
         let contents = state
             .actors
             .get(&Actor::Replica(node))
@@ -415,4 +419,9 @@ script:
 ";
     let keys = "2 p 1 w (4 s) p Tab×4 (resize 76x34) Tab;";
     assert_laws_hold(&Start::new(scenario(preset)), keys);
+}
+
+#[test]
+fn a_question_may_leave_out_the_row_in_which_its_replica_drops_a_write() {
+    assert_laws_hold(&Start::built_in("clock-skew"), "n n (5 s) n Esc Tab;");
 }

@@ -285,3 +285,11 @@ fn each_way_to_cut_one_or_two_of_five_replicas_off_has_its_walls_and_its_losses(
         }
     }
 }
+
+#[test]
+fn the_retry_of_an_older_write_moves_no_client_across_the_wall() {
+    assert_laws_hold(
+        &Start::built_in("retry-after-remove"),
+        "n (2500 ms) p 2 r (2500 ms) Tab;",
+    );
+}

@@ -1,6 +1,8 @@
 //! Input and output that only Unix has: arguments that are not text, and devices.
 
-use std::{ffi::OsStr, fs, os::unix::ffi::OsStrExt as _, process::Stdio};
+use std::{ffi::OsStr, fs, io, os::unix::ffi::OsStrExt as _, process::Stdio};
+
+use laggard_testkit::repository;
 
 use super::{errors, refused};
 use crate::binary::raw_command;
@@ -49,4 +51,46 @@ fn a_full_disk_is_not_passed_over_in_silence() {
         "{}",
         errors(&output)
     );
+}
+
+#[test]
+fn a_reader_that_has_gone_turns_no_failure_into_a_success() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let stale = "{data: {x: 0}, cluster: {replicas: [a, b]}, expect: [{stale_reads: 0}],
+      script: [write: {at: a, key: x, value: 1}, {read: {at: b, key: x}, after: 1ms}]}";
+    let history = r#"{"process": 0, "f": "write", "value": 1, "start": 0, "end": 1}
+        {"process": 1, "f": "read", "value": null, "start": 2, "end": 3}"#;
+    let homework = repository().join("tests/stored/0.2.0/homework/ben-roy.part1.yaml");
+    fs::write(folder.path().join("stale.yaml"), stale).expect("a file");
+    fs::write(folder.path().join("stale.json"), history).expect("a file");
+    fs::copy(homework, folder.path().join("ben.yaml")).expect("a file");
+    for (line, status) in [
+        ("run stale.yaml", 1),
+        ("run stale.yaml --format json", 1),
+        ("check stale.yaml", 1),
+        ("judge stale.json --model register", 1),
+        ("grade part1 ben.yaml --seed 1", 1),
+        ("find stale.yaml lost_writes --seeds 1..2", 1),
+        ("sweep stale.yaml --seeds 1..2", 141),
+        ("--linear stale.yaml", 141),
+        ("why stale.yaml", 0),
+        ("export stale.yaml --format csv", 0),
+        ("list", 0),
+    ] {
+        let (reader, writer) = io::pipe().expect("a pipe");
+        drop(reader);
+        let mut command = raw_command();
+        command.args(line.split(' ')).current_dir(folder.path());
+        let output = command
+            .stdin(Stdio::null())
+            .stdout(writer)
+            .output()
+            .expect("a program");
+        let said = errors(&output);
+        assert_eq!(output.status.code(), Some(status), "{line}: {said}");
+        assert!(
+            !said.contains("error") && !said.contains("pipe"),
+            "{line}: {said}"
+        );
+    }
 }

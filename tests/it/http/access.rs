@@ -139,3 +139,22 @@ fn wrong_codes_from_its_address_lock_no_phone_out() {
         "this phone has had the right code"
     );
 }
+
+#[test]
+fn a_server_without_codes_refuses_a_forwarded_request() {
+    let server = Server::start("user-profile");
+    for header in [
+        "X-Forwarded-For: 203.0.113.9",
+        "Forwarded: for=unknown",
+        "Via: 1.1 proxy",
+    ] {
+        for request in ["GET /", "GET /state", "POST /heal"] {
+            let (status, body) = server.ask_with(request, header, "");
+            assert!(
+                status == 403 && body.contains("`lan`"),
+                "{request} {header}: {body}"
+            );
+        }
+    }
+    assert_eq!(server.ask("GET /state", "").0, 200);
+}

@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, process::Command};
 
-use laggard_testkit::runs;
+use laggard_testkit::{repository, runs};
 
 use super::Server;
 use crate::binary::{RunToEnd as _, laggard, raw_command};
@@ -76,6 +76,27 @@ fn resume_without_a_session_begins_the_named_preset_or_refuses() {
             .ask("GET /kv/mine", "")
             .0,
         404
+    );
+}
+
+#[test]
+fn resume_without_a_preset_passes_over_a_later_session_that_had_no_server() {
+    let state = tempfile::tempdir().expect("a folder");
+    let server = Server::with_state(&["user-profile"], Some(state.path()));
+    assert_eq!(server.ask("PUT /kv/mine", "1").0, 200);
+    drop(server);
+    let of_screen = repository().join("tests/stored/0.2.0/runs/kept-fix.journal");
+    let later = state.path().join("laggard/session-2.journal");
+    fs::write(later, fs::read(of_screen).expect("a journal")).expect("a copy");
+
+    let mut command = raw_command();
+    command.args(["serve", "--resume"]);
+    let resumed = Server::run(command, Some(state.path()));
+    assert!(
+        resumed
+            .ask("GET /history?format=csv", "")
+            .1
+            .contains("mine")
     );
 }
 

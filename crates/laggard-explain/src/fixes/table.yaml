@@ -43,7 +43,8 @@ fixes:
       redis: ["", &redis_replication "Redis documentation, Redis replication"]
       postgres: ["", &failover "PostgreSQL manual, Failover"]
       mariadb: ["", &mariadb_failover "MariaDB documentation, Changing a Replica to Become the Primary"]
-      mysql: ["", &mysql_failover "MySQL manual, Switching Sources During Failover"]
+      # The page resets the binary log of the new source, so a replica that is behind never gets the rest.
+      mysql: ["", &mysql_failover "MySQL manual, Switching Sources During Failover, but use GTID auto-positioning and do not reset the binary log"]
 
   - change: idempotency_key
     causes: [retry]

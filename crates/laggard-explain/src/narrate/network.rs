@@ -143,7 +143,7 @@ impl FactWords<'_> {
 
     /// Names the sides of a partition. A single side is cut off from everything else.
     fn sides(&self, shape: &PartitionShape) -> Vec<String> {
-        match shape {
+        let mut sides = match shape {
             PartitionShape::Isolate(node) => vec![self.replica(*node)],
             PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
                 vec![self.replica(*from), self.replica(*to)]
@@ -156,7 +156,11 @@ impl FactWords<'_> {
             }
             PartitionShape::Groups(groups) => self.groups(groups, &[]),
             PartitionShape::GroupsWithClients { groups, clients } => self.groups(groups, clients),
+        };
+        if self.timeline.simulation().has_unnamed_side(shape) {
+            sides.push("the rest of the cluster".to_owned());
         }
+        sides
     }
 
     fn groups(&self, groups: &[Vec<NodeId>], clients: &[Vec<ClientId>]) -> Vec<String> {
@@ -170,10 +174,6 @@ impl FactWords<'_> {
                 ([], _) => sides.push(people),
                 _ => sides.push(format!("{} (together with {people})", self.group(nodes))),
             }
-        }
-        let mut initial_replicas = (0..self.names.scenario().replicas.len()).map(NodeId::at);
-        if initial_replicas.any(|node| groups.iter().all(|group| !group.contains(&node))) {
-            sides.push("the rest of the cluster".to_owned());
         }
         sides
     }

@@ -432,7 +432,7 @@ pub fn write_outcome_text(outcome: WriteOutcome) -> &'static str {
             "Overwritten: replicas silently dropped it for a concurrent write."
         }
         WriteOutcome::RolledBack => "Rolled back: a member discarded it to follow its primary.",
-        WriteOutcome::Lost => "Lost: no replica shows it, and none will.",
+        WriteOutcome::Lost => "Lost: no replica shows it.",
     }
 }
 

@@ -18,9 +18,11 @@ pub fn partition_text(
     id: PartitionId,
     name: Option<&str>,
     shape: &PartitionShape,
+    has_unnamed_side: bool,
     names: &DisplayNames,
 ) -> String {
     let name = name.map_or_else(String::new, |name| format!(" ({name})"));
+    let others = has_unnamed_side.then(|| "all others".to_owned());
 
     let sides = match shape {
         PartitionShape::Groups(groups) => {
@@ -28,7 +30,7 @@ pub fn partition_text(
                 .iter()
                 .map(|group| partition_side(names, group))
                 .collect();
-            sides.extend(other_replicas(names, groups));
+            sides.extend(others);
             sides.join(" | ")
         }
         PartitionShape::GroupsWithClients { groups, clients } => {
@@ -36,7 +38,7 @@ pub fn partition_text(
             let mut sides: Vec<String> = sides
                 .map(|(nodes, clients)| side_with_clients(names, nodes, clients))
                 .collect();
-            sides.extend(other_replicas(names, groups));
+            sides.extend(others);
             sides.join(" | ")
         }
         PartitionShape::Clients(cut) => client_cut_text(names, cut),
@@ -47,13 +49,6 @@ pub fn partition_text(
         }
     };
     format!("{}{name}: {sides}", partition_name(id))
-}
-
-/// Returns `all others` if some replica is in none of `groups`.
-fn other_replicas(names: &DisplayNames, groups: &[Vec<NodeId>]) -> Option<String> {
-    let mut all = (0..names.replicas().len()).map(NodeId::at);
-    let has_others = all.any(|node| groups.iter().all(|group| !group.contains(&node)));
-    has_others.then(|| "all others".into())
 }
 
 fn side_with_clients(names: &DisplayNames, nodes: &[NodeId], clients: &[ClientId]) -> String {

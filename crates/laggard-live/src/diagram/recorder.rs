@@ -71,7 +71,7 @@ pub(crate) struct Recorder {
     /// The row of a partition that the user is still building with keys.
     open_partition: Option<u64>,
     /// For each client, the replica that it has asked last, and the one beside which it was then.
-    last_asked: BTreeMap<ClientId, (NodeId, Option<NodeId>)>,
+    last_asked: BTreeMap<ClientId, (OperationId, NodeId, Option<NodeId>)>,
     /// The number of requests on keys that are not shown.
     other_requests: u64,
     /// The number of the script's steps whose acts have begun.

@@ -299,7 +299,7 @@ fn a_procedure_that_was_not_played_has_plain_words_and_the_page_of_its_vendor() 
     };
     assert_eq!(
         of_mysql.find_fix().fix.words,
-        "see MySQL manual, Switching Sources During Failover"
+        "see MySQL manual, Switching Sources During Failover, but use GTID auto-positioning and do not reset the binary log"
     );
 }
 

@@ -323,12 +323,7 @@ impl LossDetail {
             None => Phrase::default(),
         };
         let write = names.write(&self.origin.version);
-        phrase![
-            "no replica holds ",
-            write,
-            " any more, and none will",
-            winner
-        ]
+        phrase!["no replica holds ", write, " any more", winner]
     }
 }
 

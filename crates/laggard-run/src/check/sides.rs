@@ -43,7 +43,14 @@ fn find_or_add_side(
     sides: &mut Vec<SideAvailability>,
     simulation: &Simulation,
 ) -> Option<usize> {
-    let own_side = simulation.partitions().side_of(node)?;
+    let mut own_side = simulation.partitions().side_of(node)?;
+    own_side.retain(|node| !simulation.is_gone(*node));
+    let present = simulation
+        .node_ids()
+        .filter(|node| !simulation.is_gone(*node));
+    if own_side.is_empty() || own_side.len() == present.count() {
+        return None;
+    }
     if let Some(known) = sides.iter().position(|side| *side.replicas == *own_side) {
         return Some(known);
     }

@@ -12,8 +12,8 @@ use laggard_support::text::pluralize;
 use strum::VariantArray;
 
 use super::{
-    Anomaly, AnomalyCount, AnomalyKind, Availability, EvidenceList, GuaranteeCounts, Ledger,
-    Verdict, WriteOutcome,
+    Anomaly, AnomalyKind, Availability, EvidenceList, GuaranteeCounts, Ledger, Verdict,
+    WriteOutcome,
 };
 use crate::check::sentence::sentence;
 
@@ -266,13 +266,15 @@ impl Ledger {
     }
 
     fn lost_writes_verdict(&self, simulation: &Simulation) -> PropertyVerdict {
-        let logged = self.anomalies().of(AnomalyKind::LostWrite);
-        let lost = self
-            .lost_writes(simulation)
-            .max(logged.map_or(0, |anomalies: &AnomalyCount| anomalies.count));
+        let lost = self.lost_writes(simulation);
         let writes = self.tally.writes + self.lost_initial_values();
         let acknowledged = pluralize(writes, "acknowledged write");
-        let first = self.first_anomaly(AnomalyKind::LostWrite);
+        // A write that was reported as lost can come back from a binary log.
+        let first = if lost > 0 {
+            self.first_anomaly(AnomalyKind::LostWrite)
+        } else {
+            None
+        };
         let says = match lost {
             0 => sentence!("none of {acknowledged}, up to now"),
             1 => sentence!("1 of {acknowledged} is lost"),

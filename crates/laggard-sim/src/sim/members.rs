@@ -29,6 +29,7 @@ use super::{
 use crate::{
     action::{Command, MemberChange, Membership, NewReplica, NodeFault, NodeStatus, Protocol},
     base::{NodeId, ZoneId},
+    net::PartitionShape,
     protocol::{
         AdminCommand, DropReason, EventKind, Liveness, Members, MembershipEvent, MessageKind,
         Reconfiguration, ReplicaEvent, Ring, primary::ReplicaSetMember, sql::SqlServer,
@@ -40,6 +41,22 @@ impl Simulation {
     /// Returns how far `node` belongs to the cluster.
     pub fn membership(&self, node: NodeId) -> Membership {
         self.topology.membership(node)
+    }
+
+    /// Returns true if `node` has left the cluster and does not run. It is on no side of a partition.
+    pub fn is_gone(&self, node: NodeId) -> bool {
+        self.topology.has_left(node) && self.status(node) != NodeStatus::Up
+    }
+
+    /// Returns true if `shape` has groups, and a replica that is in none of them makes a further side.
+    pub fn has_unnamed_side(&self, shape: &PartitionShape) -> bool {
+        let (PartitionShape::Groups(groups) | PartitionShape::GroupsWithClients { groups, .. }) =
+            shape
+        else {
+            return false;
+        };
+        let mut present = self.node_ids().filter(|node| !self.is_gone(*node));
+        present.any(|node| groups.iter().all(|group| !group.contains(&node)))
     }
 
     /// Returns the replicas that have not been removed.

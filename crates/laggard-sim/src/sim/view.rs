@@ -40,7 +40,7 @@ pub struct ClusterView {
     /// The partitions that exist.
     pub partitions: Vec<Partition>,
     /// The groups of replicas that still reach each other in both directions. If there is no
-    /// partition, all replicas form one group.
+    /// partition, all replicas form one group. A replica that [is gone](Simulation::is_gone) is in none.
     pub sides: Vec<Vec<NodeId>>,
     /// The zone of each replica.
     pub zones: Vec<Option<ZoneId>>,
@@ -83,7 +83,7 @@ impl ClusterView {
             replicas: replicas.collect(),
             messages,
             partitions: simulation.partitions.active().to_vec(),
-            sides: simulation.partitions.sides(),
+            sides: present_sides(simulation),
             zones: zones.collect(),
             rings: simulation.rings(),
             transfer: simulation.transfer(),
@@ -421,4 +421,13 @@ fn common<T: PartialEq>(profiles: &[&LinkProfile], of: impl Fn(&LinkProfile) -> 
         .iter()
         .all(|profile| of(profile) == first)
         .then_some(first)
+}
+
+fn present_sides(simulation: &Simulation) -> Vec<Vec<NodeId>> {
+    let mut sides = simulation.partitions.sides();
+    for side in &mut sides {
+        side.retain(|node| !simulation.is_gone(*node));
+    }
+    sides.retain(|side| !side.is_empty());
+    sides
 }

@@ -81,8 +81,14 @@ impl Judge<'_> {
             self.perform_final_reads(&mut probe)
         };
         let mut reads = reads_after(COMMIT_TIME);
-        // A server that is still changing its role may come back with another value.
-        if !reads.iter().all(has_succeeded) {
+        // A server that is still changing its role may come back with another value, and so may a
+        // write that only the next primary commits.
+        let simulation = self.recovered().run.simulation();
+        let is_uncommitted = |node| {
+            let shown = simulation.committed_state(node, self.problem.key);
+            shown.is_some_and(|shown| shown != *simulation.held(node, self.problem.key))
+        };
+        if !reads.iter().all(has_succeeded) || simulation.member_ids().any(is_uncommitted) {
             reads = reads_after(FAILOVER_TIME);
         }
         let served = reads.iter().filter(|read| has_succeeded(read));

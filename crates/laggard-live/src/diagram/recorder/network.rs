@@ -23,7 +23,10 @@ impl Recorder {
         if sides.has_wall() {
             for (client, own) in view.active_clients() {
                 let home = (own.node, own.has_home.then_some(own.node));
-                let (asked, place) = self.last_asked.get(&client).copied().unwrap_or(home);
+                let (asked, place) = self
+                    .last_asked
+                    .get(&client)
+                    .map_or(home, |&(_, asked, place)| (asked, place));
                 let node = replica_on_side(&view, client, asked, place);
                 self.trace.places.insert(client, node);
             }
@@ -42,9 +45,17 @@ impl Recorder {
         node: NodeId,
         step: Step<'_>,
     ) {
+        // As on the cards, a client stands where its newest operation went, even if an older one is retried.
+        if self
+            .last_asked
+            .get(&client)
+            .is_some_and(|(newest, ..)| *newest > op)
+        {
+            return;
+        }
         let named = step.judged.logged_op(op).and_then(named_replica);
         let place = self.simulation().client_place(client, named);
-        self.last_asked.insert(client, (node, place));
+        self.last_asked.insert(client, (op, node, place));
         if self.state.sides.has_wall() {
             self.update_sides();
         }

@@ -185,10 +185,14 @@ impl Ledger {
         let Some(known) = known.or_else(|| Some(&history.session(request.client)?.known)) else {
             return;
         };
-        let purged = found
-            .is_empty()
-            .then(|| simulation.with_purged_tombstone(request.key, found));
-        let shown = purged.as_ref().unwrap_or(found);
+        let deleted =
+            found
+                .is_empty()
+                .then(|| match simulation.expired_delete(request.key, found) {
+                    Some(deletion) => KeyState::One(Arc::clone(deletion)),
+                    None => simulation.with_purged_tombstone(request.key, found),
+                });
+        let shown = deleted.as_ref().unwrap_or(found);
         // A read that finds nothing does not miss a write that has expired or been deleted.
         let is_gone = |version: &Version| {
             found.shows_nothing()

@@ -230,6 +230,7 @@ impl Recorder {
                         FaultKind::Partition {
                             id: *id,
                             name,
+                            has_unnamed_side: simulation.has_unnamed_side(&shape),
                             shape,
                         },
                     );

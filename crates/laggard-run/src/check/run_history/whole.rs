@@ -129,6 +129,8 @@ pub enum FaultKind {
         name: Option<Arc<str>>,
         /// The links that it cuts.
         shape: PartitionShape,
+        /// See [`Simulation::has_unnamed_side`](laggard_sim::Simulation::has_unnamed_side).
+        has_unnamed_side: bool,
     },
     /// A partition was healed.
     Healed {
