@@ -32,24 +32,12 @@ jobs:
       # The network tests create namespaces, and the tests that kill processes need an init to reap them.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
-      # The checkout belongs to another user than the container's, so Git would refuse to read it.
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 26
-      - uses: actions/setup-python@v5
-        with:
-          python-version: "3.15"
-      - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'gate' || matrix.part == 'servers'
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/prepare
       - uses: Swatinem/rust-cache@v2
         with:
           key: ${{ matrix.part }}
       - run: .ci/run ${{ matrix.part }}
-        env:
-          # Debian's pip otherwise refuses to install anything.
-          PIP_BREAK_SYSTEM_PACKAGES: 1
 
   # Runs the commands of the README on the other systems.
   other-systems:
@@ -60,7 +48,7 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup update stable --no-self-update
       - uses: Swatinem/rust-cache@v2
       - run: cargo run --locked -- run favorite-color
@@ -72,7 +60,7 @@ jobs:
   deny:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: EmbarkStudios/cargo-deny-action@v2
         with:
           command: check

@@ -16,11 +16,12 @@ jobs:
     timeout-minutes: 90
     container: rust:1.100-bookworm
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/prepare
       - uses: Swatinem/rust-cache@v2
       - run: .ci/run soak 60min
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports
           path: target/soak/reports
@@ -33,7 +34,8 @@ jobs:
       # The network tests create namespaces, and the tests that kill processes need an init to reap them.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/prepare
       - uses: Swatinem/rust-cache@v2
       - run: LAWS_SEED=$(date +%Y%m%d) .ci/run laws
       # These packages have laws too, which need no server.

@@ -20,19 +20,19 @@ jobs:
       name: github-pages
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup update stable --no-self-update
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with: {node-version: 26}
       - run: cargo xtask package web
       - name: Build the book beside the web page
         run: |
           cargo install mdbook --version 0.5.2 --locked
           mdbook build --dest-dir "$PWD/target/packages/web/book"
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with: {path: target/packages/web}
       - id: deploy
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
 
   # The links that the program prints point to the published page, if there is one.
   address:
@@ -62,10 +62,10 @@ jobs:
     env:
       LAGGARD_PAGE: ${{ needs.address.outputs.page }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: apt-get update && apt-get install --yes --no-install-recommends ${{ matrix.tools }}
       - run: cargo xtask package archive --target ${{ matrix.target }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: download-${{ matrix.target }}
           path: target/packages/laggard-*
@@ -80,10 +80,10 @@ jobs:
     env:
       LAGGARD_PAGE: ${{ needs.address.outputs.page }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup update stable --no-self-update
       - run: cargo xtask package archive --target ${{ matrix.target }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: download-${{ matrix.target }}
           path: target/packages/laggard-*
@@ -98,9 +98,9 @@ jobs:
       LAGGARD_PAGE: ${{ needs.address.outputs.page }}
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends build-essential ca-certificates curl git python3-pip
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: dtolnay/rust-toolchain@stable
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with: {node-version: 26}
       - run: for package in deb wheel web; do cargo xtask package "$package"; done
       - name: Gather the files in one folder
@@ -108,7 +108,7 @@ jobs:
         run: |
           mkdir downloads
           cp ./*.deb* ./*.whl* web/laggard.html* web/*-LICENSES.* downloads
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: download-packages
           path: target/packages/downloads
@@ -118,7 +118,7 @@ jobs:
     runs-on: ubuntu-24.04
     permissions: {contents: write}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: {pattern: download-*, merge-multiple: true}
       - run: sha256sum --check ./*.sha256
       - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --generate-notes ./*
