@@ -77,6 +77,12 @@ pub enum StartError {
          help: write postgresql://USER@HOST:PORT/DATABASE, and put the password into PGPASSWORD"
     )]
     Url(&'static str),
+    /// A variable asks libpq for something that laggard cannot do.
+    #[error(
+        "laggard cannot do what {0} asks of the connection to the server\n\
+         help: unset {0} to connect without it"
+    )]
+    Variable(&'static str),
     /// The user's server cannot be reached, or refuses the login.
     #[error(
         "cannot log in to the server: {0}\nhelp: check the URL after --server, its sslmode, and \

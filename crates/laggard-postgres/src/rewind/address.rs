@@ -6,11 +6,30 @@ use percent_encoding::percent_decode_str;
 
 use crate::error::StartError;
 
+/// The variables with which libpq would demand more of a server or choose another, and which laggard
+/// does not follow. Each has the values that demand nothing.
+const UNSUPPORTED_VARIABLES: [(&str, &[&str]); 14] = [
+    ("PGGSSENCMODE", &["disable", "prefer"]),
+    ("PGHOSTADDR", &[]),
+    ("PGMINPROTOCOLVERSION", &["3.0"]),
+    ("PGREQUIREAUTH", &[]),
+    ("PGREQUIREPEER", &[]),
+    ("PGREQUIRESSL", &["0"]),
+    ("PGSERVICE", &[]),
+    ("PGSSLCERTMODE", &["disable", "allow"]),
+    ("PGSSLCRL", &[]),
+    ("PGSSLCRLDIR", &[]),
+    ("PGSSLMAXPROTOCOLVERSION", &["TLSv1.3"]),
+    ("PGSSLMINPROTOCOLVERSION", &["TLSv1", "TLSv1.1", "TLSv1.2"]),
+    ("PGSSLNEGOTIATION", &["postgres"]),
+    ("PGTARGETSESSIONATTRS", &["any"]),
+];
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::EnumString)]
 #[strum(serialize_all = "kebab-case")]
 pub(super) enum SslMode {
     Disable,
-    #[strum(serialize = "prefer", serialize = "allow")]
+    Allow,
     Prefer,
     Require,
     VerifyCa,
@@ -23,6 +42,15 @@ pub(super) enum BindingMode {
     Disable,
     Prefer,
     Require,
+}
+
+/// Where the trusted certificates are.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Roots {
+    /// In `~/.postgresql/root.crt`, if that exists.
+    Default,
+    File(PathBuf),
+    System,
 }
 
 /// A password, which `Debug` does not show.
@@ -44,8 +72,7 @@ pub(super) struct Address {
     pub(super) password: Option<Password>,
     pub(super) database: String,
     pub(super) ssl_mode: SslMode,
-    /// The file with the trusted certificates, or `None` for those of the system.
-    pub(super) root_certificates: Option<PathBuf>,
+    pub(super) roots: Roots,
     pub(super) channel_binding: BindingMode,
 }
 
@@ -56,46 +83,58 @@ impl Address {
         variable: impl Fn(&str) -> Option<String>,
     ) -> Result<Self, StartError> {
         let mut parts = parts(url)?;
-        let mut take = |key: &str, name: &str| {
-            parts
-                .remove(key)
-                .or_else(|| variable(name))
-                .filter(|value| !value.is_empty())
-        };
+        for (name, harmless) in UNSUPPORTED_VARIABLES {
+            if variable(name).is_some_and(|value| !value.is_empty() && !harmless.contains(&&*value))
+            {
+                return Err(StartError::Variable(name));
+            }
+        }
+        // An empty mode is an error, but any other empty value stands for the default.
+        let mut mode = |key: &str, name: &str| parts.remove(key).or_else(|| variable(name));
+        let ssl_mode = mode("sslmode", "PGSSLMODE").map(|mode| mode.parse());
+        let ssl_mode = ssl_mode.transpose().map_err(|_| {
+            StartError::Url(
+                "has an sslmode other than disable, allow, prefer, require, verify-ca or verify-full",
+            )
+        })?;
+        let binding = mode("channel_binding", "PGCHANNELBINDING")
+            .map_or(Ok(BindingMode::Prefer), |mode| mode.parse());
+        let mut take = |key: &str, name: &str| mode(key, name).filter(|value| !value.is_empty());
+
         let user = take("user", "PGUSER")
             .or_else(|| variable("USER"))
             .ok_or(StartError::Url("names no user"))?;
-        let roots = take("sslrootcert", "PGSSLROOTCERT");
-        let trusts_system = roots.as_deref() == Some("system");
-        let ssl_mode =
-            take("sslmode", "PGSSLMODE").map_or(Ok(SslMode::Prefer), |mode| mode.parse());
-        let ssl_mode = ssl_mode.map_err(|_| {
-            StartError::Url(
-                "has an sslmode other than disable, prefer, require, verify-ca or verify-full",
-            )
-        })?;
+        let host = take("host", "PGHOST").unwrap_or_else(|| "localhost".to_owned());
         let port = take("port", "PGPORT").map_or(Ok(5432), |port| port.parse());
-        let binding = take("channel_binding", "PGCHANNELBINDING")
-            .map_or(Ok(BindingMode::Prefer), |mode| mode.parse());
+        let roots = match take("sslrootcert", "PGSSLROOTCERT") {
+            None => Roots::Default,
+            Some(name) if name == "system" => Roots::System,
+            Some(name) => Roots::File(name.into()),
+        };
+        let ssl_mode = match (&roots, ssl_mode) {
+            // Anyone can get a certificate from the system's roots, so the name must fit too.
+            (Roots::System, None | Some(SslMode::VerifyFull)) => SslMode::VerifyFull,
+            (Roots::System, Some(_)) => {
+                return Err(StartError::Url(
+                    "has sslrootcert=system, which needs sslmode=verify-full",
+                ));
+            }
+            (_, mode) => mode.unwrap_or(SslMode::Prefer),
+        };
         let address = Self {
-            host: take("host", "PGHOST").unwrap_or_else(|| "localhost".to_owned()),
+            // libpq uses no TLS on a local socket.
+            ssl_mode: if host.starts_with('/') {
+                SslMode::Disable
+            } else {
+                ssl_mode
+            },
+            host,
             port: port
                 .map_err(|_| StartError::Url("has a port that is not a number up to 65535"))?,
             password: take("password", "PGPASSWORD").map(Password),
             database: take("dbname", "PGDATABASE").unwrap_or_else(|| user.clone()),
             user,
-            ssl_mode: match ssl_mode {
-                _ if trusts_system => SslMode::VerifyFull,
-                // Anyone can get a certificate from the system's roots, so the name must fit too.
-                SslMode::VerifyCa if roots.is_none() => SslMode::VerifyFull,
-                SslMode::Require if roots.is_some() => SslMode::VerifyCa,
-                mode => mode,
-            },
-            root_certificates: if trusts_system {
-                None
-            } else {
-                roots.map(PathBuf::from)
-            },
+            roots,
             channel_binding: binding.map_err(|_| {
                 StartError::Url("has a channel_binding other than disable, prefer or require")
             })?,
@@ -141,6 +180,7 @@ fn parts(url: &str) -> Result<BTreeMap<&str, String>, StartError> {
         ("port", port),
         ("dbname", database),
     ];
+    parts.retain(|(_, value)| !value.is_empty());
     for parameter in query.split_terminator('&') {
         parts.push(
             parameter
@@ -148,7 +188,6 @@ fn parts(url: &str) -> Result<BTreeMap<&str, String>, StartError> {
                 .ok_or(StartError::Url("has a parameter without a value"))?,
         );
     }
-    parts.retain(|(_, value)| !value.is_empty());
     let decoded = |(key, value)| {
         (
             key,
@@ -180,7 +219,8 @@ mod tests {
             [address.user, address.host, address.database],
             ["a@b", "::1", "shop"]
         );
-        assert_eq!((address.port, address.ssl_mode), (6000, SslMode::VerifyCa));
+        assert_eq!((address.port, address.ssl_mode), (6000, SslMode::Require));
+        assert_eq!(address.roots, Roots::File("ca.pem".into()));
         assert_eq!(address.password.unwrap().0, "other");
     }
 

@@ -18,7 +18,7 @@ use tokio_rustls::{
 
 use super::{
     address::{Address, BindingMode, Password, SslMode},
-    tls,
+    tls::{self, Distrust},
 };
 use crate::{
     connection::{Connection, Stream},
@@ -32,6 +32,26 @@ const LOGIN_TIMEOUT: Duration = Duration::from_secs(30);
 pub(super) struct Upstream {
     pub(super) address: Address,
     tls: Arc<ClientConfig>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Transport {
+    Plain,
+    Tls,
+}
+
+/// The reason why an attempt with one transport has failed.
+#[derive(Debug)]
+enum AttemptError {
+    /// The other transport may work, and no password has been sent.
+    Transport(io::Error),
+    Final(io::Error),
+}
+
+impl From<io::Error> for AttemptError {
+    fn from(error: io::Error) -> Self {
+        Self::Final(error)
+    }
 }
 
 /// A connection during and after its login.
@@ -54,7 +74,33 @@ impl Upstream {
         })
     }
 
-    async fn connect(&self) -> io::Result<Login> {
+    /// Makes an attempt with each transport that `sslmode` allows, in libpq's order.
+    async fn try_transports<F>(&self, attempt: impl Fn(Transport) -> F) -> io::Result<Login>
+    where
+        F: Future<Output = Result<Login, AttemptError>>,
+    {
+        let transports: &[Transport] = match self.address.ssl_mode {
+            SslMode::Disable => &[Transport::Plain],
+            SslMode::Allow => &[Transport::Plain, Transport::Tls],
+            SslMode::Prefer => &[Transport::Tls, Transport::Plain],
+            SslMode::Require | SslMode::VerifyCa | SslMode::VerifyFull => &[Transport::Tls],
+        };
+        let mut problems = Vec::new();
+        for transport in transports {
+            match attempt(*transport).await {
+                Ok(login) => return Ok(login),
+                Err(AttemptError::Transport(error)) => problems.push(error.to_string()),
+                Err(AttemptError::Final(error)) => {
+                    problems.push(error.to_string());
+                    break;
+                }
+            }
+        }
+        problems.dedup();
+        Err(io::Error::other(problems.join(", and then: ")))
+    }
+
+    async fn connect(&self, transport: Transport) -> Result<Login, AttemptError> {
         let Address {
             host,
             port,
@@ -69,7 +115,7 @@ impl Upstream {
         }
         let mut stream = TcpStream::connect((host.as_str(), *port)).await?;
         stream.set_nodelay(true)?;
-        if *ssl_mode == SslMode::Disable {
+        if transport == Transport::Plain {
             return Ok(Login::new(stream, None));
         }
         stream
@@ -78,12 +124,13 @@ impl Upstream {
         match stream.read_u8().await? {
             b'S' => {}
             b'N' if *ssl_mode == SslMode::Prefer => return Ok(Login::new(stream, None)),
-            _ => return Err(io::Error::other("it does not offer TLS")),
+            _ => return Err(io::Error::other("it does not offer TLS").into()),
         }
         let name = ServerName::try_from(host.clone()).map_err(io::Error::other)?;
         let stream = TlsConnector::from(Arc::clone(&self.tls))
             .connect(name, stream)
-            .await?;
+            .await
+            .map_err(handshake_error)?;
         let certificate = stream
             .get_ref()
             .1
@@ -101,23 +148,37 @@ impl Upstream {
         password: Option<&Password>,
     ) -> io::Result<Login> {
         let password = password.or(self.address.password.as_ref());
-        let attempt = async {
-            let mut login = self.connect().await?;
+        let attempt = |transport| async move {
+            let mut login = self.connect(transport).await?;
             login.connection.send(&startup.to_packet()).await?;
+            // `pg_hba.conf` refuses a transport before the server asks for a password.
+            let request = login.next_request().await;
+            let request = request.map_err(AttemptError::Transport)?;
             login
-                .authenticate(&self.address, startup.option("user"), password)
+                .authenticate(request, &self.address, startup.option("user"), password)
                 .await?;
             Ok(login)
         };
-        timeout(LOGIN_TIMEOUT, attempt).await?
+        timeout(LOGIN_TIMEOUT, self.try_transports(attempt)).await?
     }
 
     pub(super) async fn cancel(&self, key: &[u8]) -> io::Result<()> {
-        let mut connection = self.connect().await?.connection;
+        let login = self.try_transports(|transport| self.connect(transport));
+        let mut connection = login.await?.connection;
         connection.send(&wire::cancel_request(key)).await?;
         // The server closes the connection when it has passed the request on.
         drop(connection.reader.fill().await);
         Ok(())
+    }
+}
+
+/// Only a failure that libpq would share allows an attempt without TLS. After any other, laggard
+/// would send in the clear what libpq encrypts.
+fn handshake_error(error: io::Error) -> AttemptError {
+    match tls::distrust_in(&error).cloned() {
+        Some(reason @ Distrust::Stranger) => AttemptError::Transport(io::Error::other(reason)),
+        Some(reason) => AttemptError::Final(io::Error::other(reason)),
+        None => AttemptError::Final(error),
     }
 }
 
@@ -133,6 +194,7 @@ impl Login {
 
     async fn authenticate(
         &mut self,
+        (method, data): (u32, Vec<u8>),
         address: &Address,
         user: &str,
         password: Option<&Password>,
@@ -143,7 +205,6 @@ impl Login {
                 "it asks for a password, and none was given",
             )),
         };
-        let (method, data) = self.next_request().await?;
         self.has_checked_password = method != authentication::OK;
         let offers_binding = method == authentication::SASL
             && data

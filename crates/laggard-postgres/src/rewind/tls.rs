@@ -1,26 +1,23 @@
 //! TLS to the user's server, with the checks that libpq makes for each `sslmode`.
 
-mod certificates;
+mod certificate;
+mod trust;
 
-use std::{io, sync::Arc};
+use std::{env, io, path::Path, sync::Arc};
 
 use ring::digest::{SHA256, SHA384, SHA512, digest};
 use tokio_rustls::rustls::{
-    CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
-    client::{
-        danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
-        verify_server_cert_signed_by_trust_anchor, verify_server_name,
-    },
+    CertificateError, ClientConfig, DigitallySignedStruct, Error, OtherError, SignatureScheme,
+    client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     crypto::{self, WebPkiSupportedAlgorithms, verify_tls13_signature_with_raw_key},
     pki_types::{
         CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime, alg_id, pem::PemObject as _,
     },
-    server::ParsedCertificate,
 };
 
-use webpki::RawPublicKeyEntity;
-
-use super::address::{Address, SslMode};
+use self::certificate::Certificate;
+pub(super) use self::trust::Distrust;
+use super::address::{Address, Roots, SslMode};
 
 pub(super) fn client_config(address: &Address) -> io::Result<Arc<ClientConfig>> {
     #[expect(
@@ -29,8 +26,8 @@ pub(super) fn client_config(address: &Address) -> io::Result<Arc<ClientConfig>> 
     )]
     let provider = crypto::ring::default_provider();
     let verifier = Verifier {
-        mode: address.ssl_mode,
-        roots: roots(address)?,
+        checks_name: address.ssl_mode == SslMode::VerifyFull,
+        trusted: trusted_certificates(address)?,
         algorithms: provider.signature_verification_algorithms,
     };
     let config = ClientConfig::builder_with_provider(Arc::new(provider))
@@ -42,19 +39,52 @@ pub(super) fn client_config(address: &Address) -> io::Result<Arc<ClientConfig>> 
     Ok(Arc::new(config))
 }
 
-fn roots(address: &Address) -> io::Result<Vec<CertificateDer<'static>>> {
-    Ok(match &address.root_certificates {
-        _ if address.ssl_mode < SslMode::VerifyCa => Vec::new(),
-        Some(file) => CertificateDer::pem_file_iter(file)
-            .and_then(Iterator::collect)
-            .map_err(|error| {
-                io::Error::other(format!(
-                    "cannot read sslrootcert {}: {error}",
-                    file.display()
-                ))
-            })?,
-        None => rustls_native_certs::load_native_certs().certs,
-    })
+/// Returns the certificates of `sslrootcert`, or `None` if any server is accepted. As in libpq, a
+/// file that exists is used in every mode.
+fn trusted_certificates(address: &Address) -> io::Result<Option<Vec<CertificateDer<'static>>>> {
+    let own_file = |name: &str| {
+        let file = env::home_dir()?.join(".postgresql").join(name);
+        file.exists().then_some(file)
+    };
+    let file = match &address.roots {
+        _ if address.ssl_mode == SslMode::Disable => return Ok(None),
+        Roots::System => return Ok(Some(rustls_native_certs::load_native_certs().certs)),
+        Roots::File(file) => Some(file.clone()),
+        Roots::Default => own_file("root.crt"),
+    };
+    match file {
+        Some(_) if own_file("root.crl").is_some() => Err(io::Error::other(
+            "laggard cannot check the revoked certificates in ~/.postgresql/root.crl",
+        )),
+        Some(file) => read_certificates(&file).map(Some),
+        None if address.ssl_mode >= SslMode::VerifyCa => Err(io::Error::other(
+            "there is no ~/.postgresql/root.crt to verify it with, so name a file in sslrootcert, \
+             or write sslrootcert=system",
+        )),
+        None => Ok(None),
+    }
+}
+
+fn read_certificates(file: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
+    let problem = match CertificateDer::pem_file_iter(file).and_then(Iterator::collect) {
+        Ok(certificates) if !Vec::is_empty(&certificates) => return Ok(certificates),
+        Ok(_) => "it has no certificate in PEM".to_owned(),
+        Err(error) => error.to_string(),
+    };
+    Err(io::Error::other(format!(
+        "cannot read sslrootcert {}: {problem}",
+        file.display()
+    )))
+}
+
+/// Returns the reason if a handshake has failed because the server's certificate is not trusted.
+pub(super) fn distrust_in(error: &io::Error) -> Option<&Distrust> {
+    match error.get_ref()?.downcast_ref()? {
+        Error::InvalidCertificate(CertificateError::Other(OtherError(reason))) => {
+            reason.downcast_ref()
+        }
+        _ => None,
+    }
 }
 
 /// Returns the data of the channel binding `tls-server-end-point`, which is a hash of the
@@ -77,19 +107,22 @@ pub(super) fn end_point_hash(certificate: &[u8]) -> Option<Vec<u8>> {
     Some(digest(function, certificate).as_ref().to_vec())
 }
 
-/// Returns the key of a certificate of any version. rustls itself reads only version 3.
-fn public_key<'a>(der: &'a CertificateDer<'_>) -> Result<SubjectPublicKeyInfoDer<'a>, Error> {
-    Ok(certificates::parse(der)?
-        .tbs_certificate
-        .subject_pki
-        .raw
-        .into())
+fn public_key<'a>(der: &'a CertificateDer<'a>) -> Result<SubjectPublicKeyInfoDer<'a>, Error> {
+    let certificate = Certificate::parse(der).ok_or(CertificateError::BadEncoding)?;
+    Ok(certificate.public_key())
+}
+
+impl From<Distrust> for Error {
+    fn from(reason: Distrust) -> Self {
+        CertificateError::Other(OtherError(Arc::new(reason))).into()
+    }
 }
 
 #[derive(Debug)]
 struct Verifier {
-    mode: SslMode,
-    roots: Vec<CertificateDer<'static>>,
+    checks_name: bool,
+    /// It is `None` if any certificate is accepted.
+    trusted: Option<Vec<CertificateDer<'static>>>,
     algorithms: WebPkiSupportedAlgorithms,
 }
 
@@ -102,29 +135,12 @@ impl ServerCertVerifier for Verifier {
         _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        if self.mode < SslMode::VerifyCa {
-            return Ok(ServerCertVerified::assertion());
+        let leaf = Certificate::parse(certificate).ok_or(Distrust::Unreadable)?;
+        if let Some(trusted) = &self.trusted {
+            trust::verify_issuer(&leaf, intermediates, trusted, now, self.algorithms.all)?;
         }
-        let leaf = certificates::parse(certificate)?;
-        let has_version_1 = certificates::has_version_1(&leaf);
-        if has_version_1 || self.roots.contains(certificate) {
-            certificates::verify_chain(certificate, intermediates, &self.roots, now)?;
-        } else {
-            let mut roots = RootCertStore::empty();
-            roots.add_parsable_certificates(self.roots.iter().cloned());
-            verify_server_cert_signed_by_trust_anchor(
-                &ParsedCertificate::try_from(certificate)?,
-                &roots,
-                intermediates,
-                now,
-                self.algorithms.all,
-            )?;
-        }
-        if self.mode == SslMode::VerifyFull && !certificates::has_common_name(&leaf, name) {
-            if has_version_1 {
-                return Err(CertificateError::NotValidForName.into());
-            }
-            verify_server_name(&ParsedCertificate::try_from(certificate)?, name)?;
+        if self.checks_name {
+            trust::verify_name(&leaf, name)?;
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -136,16 +152,11 @@ impl ServerCertVerifier for Verifier {
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
         let key = public_key(certificate)?;
-        let key = RawPublicKeyEntity::try_from(&key).map_err(|_| CertificateError::BadEncoding)?;
         // In TLS 1.2, a scheme does not fix the curve, so it may stand for several algorithms.
-        let schemes = self.algorithms.mapping.iter();
-        let is_valid = schemes
-            .filter(|(scheme, _)| *scheme == signature.scheme)
-            .flat_map(|(_, algorithms)| *algorithms)
-            .any(|algorithm| {
-                key.verify_signature(*algorithm, message, signature.signature())
-                    .is_ok()
-            });
+        let is_valid = self.algorithms.mapping.iter().any(|(scheme, algorithms)| {
+            *scheme == signature.scheme
+                && trust::is_signature(&key, message, signature.signature(), algorithms)
+        });
         if is_valid {
             Ok(HandshakeSignatureValid::assertion())
         } else {

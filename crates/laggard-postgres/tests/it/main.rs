@@ -6,6 +6,7 @@
 mod cleanup;
 mod detector;
 mod drivers;
+mod login;
 mod proxy;
 mod server;
 mod suites;

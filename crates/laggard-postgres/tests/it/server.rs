@@ -16,24 +16,22 @@ use rustix::process::Signal;
 
 use super::{Folder, detector_path, package_file, programs};
 
-const PASSWORD: &str = "the-roles-password";
-/// Creates the data in the folder `$0` with the `initdb` `$1`, and two unrelated certificates.
+pub(super) const PASSWORD: &str = "the-roles-password";
+/// Creates the data in the folder `$0` with the `initdb` `$1`, and a certificate.
 const SETUP: &str = r#"set -e
 "$1" -U postgres -E UTF8 --no-sync "$0"
 cd "$0"
 printf 'local all all trust\nhostssl all all all scram-sha-256\n' >pg_hba.conf
-for name in server other; do
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$name \
-    -addext subjectAltName=DNS:localhost -addext basicConstraints=CA:FALSE \
-    -keyout $name.key -out $name.crt
-done
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=server \
+  -addext subjectAltName=DNS:localhost -addext basicConstraints=CA:FALSE \
+  -keyout server.key -out server.crt
 "#;
 
-struct Server {
+pub(super) struct Server {
     process: Process,
-    programs: Programs,
-    port: u16,
-    folder: Folder,
+    pub(super) programs: Programs,
+    pub(super) port: u16,
+    pub(super) folder: Folder,
 }
 
 impl Server {
@@ -42,7 +40,7 @@ impl Server {
     }
 
     /// Starts a server after `script` has run in its folder of data.
-    fn start_after(script: &str) -> Option<Self> {
+    pub(super) fn start_after(script: &str) -> Option<Self> {
         // The system hands out no ports this low, so no other test can take one.
         static NEXT_PORT: AtomicU16 = AtomicU16::new(15_000);
         let mut ports = std::iter::repeat_with(|| NEXT_PORT.fetch_add(1, Ordering::Relaxed));
@@ -292,123 +290,6 @@ fn lazy_queries_templates_and_generic_views_of_django_are_judged_and_named() {
         "from shop/views.py:55 in OrderPage",
     ] {
         assert!(outcome.text.contains(place), "{place}\n{}", outcome.text);
-    }
-}
-
-#[test]
-#[ignore = "needs PostgreSQL"]
-fn the_login_checks_what_the_url_asks_for_and_shows_no_password() {
-    let Some(server) = Server::start() else {
-        return;
-    };
-    let nothing_judged = "NO READ FOR A REPLICA WAS JUDGED";
-    for (host, parameters, expected) in [
-        (
-            "localhost",
-            "sslmode=verify-full&sslrootcert=data/server.crt",
-            nothing_judged,
-        ),
-        (
-            "127.0.0.1",
-            "sslmode=verify-ca&sslrootcert=data/server.crt",
-            nothing_judged,
-        ),
-        (
-            "127.0.0.1",
-            "sslmode=verify-full&sslrootcert=data/server.crt",
-            "not valid for name",
-        ),
-        (
-            "localhost",
-            "sslmode=require&sslrootcert=data/other.crt",
-            "UnknownIssuer",
-        ),
-        ("localhost", "sslmode=disable", "no encryption"),
-        (
-            "localhost",
-            "password=wrong",
-            "password authentication failed",
-        ),
-    ] {
-        check_login(&server, host, parameters, expected);
-    }
-}
-
-#[track_caller]
-fn check_login(server: &Server, host: &str, parameters: &str, expected: &str) {
-    let url = format!(
-        "postgresql://app@{host}:{}/postgres?{parameters}",
-        server.port
-    );
-    let output = server
-        .folder
-        .detector(&["--server", &url, "--", "env"])
-        .env("PGPASSWORD", PASSWORD)
-        .output();
-    let printed = format!("{:?}", output.expect("the program starts"));
-    assert!(
-        printed.contains(expected) && !printed.contains(PASSWORD),
-        "{parameters}: {printed}"
-    );
-}
-
-#[test]
-#[ignore = "needs PostgreSQL"]
-fn the_certificates_of_the_manual_are_checked_as_libpq_checks_them() {
-    const TOOLS: &str = r#"
-printf 'basicConstraints=critical,CA:TRUE' >authority.ext
-request() { openssl req -new -nodes -out $1.csr -keyout $1.key -subj /CN=$2; }
-sign() { name=$1; shift; openssl x509 -req -in $name.csr -days 9 -out $name.crt "$@"; }
-request server localhost
-request root root
-sign root -extfile authority.ext -signkey root.key
-request middle middle
-"#;
-    const OWN_AUTHORITY: &str = "
-openssl req -new -x509 -nodes -out server.crt -keyout server.key -subj /CN=localhost
-cp server.crt root.crt";
-    const BY_ROOT: &str = "sign server -CA root.crt -CAkey root.key -CAcreateserial\n";
-    const OLD_TLS: &str = "echo \"ssl_max_protocol_version = 'TLSv1.2'\" >>postgresql.conf";
-    let by_middle = |extensions: &str| {
-        format!(
-            "sign middle {extensions} -CA root.crt -CAkey root.key -CAcreateserial
-sign server -CA middle.crt -CAkey middle.key -CAcreateserial
-cat middle.crt >>server.crt"
-        )
-    };
-    let logged_in = "NO READ FOR A REPLICA WAS JUDGED";
-    for (script, is_trusted) in [
-        (OWN_AUTHORITY.to_owned(), true),
-        (BY_ROOT.to_owned(), true),
-        (format!("{BY_ROOT}{OLD_TLS}"), true),
-        (by_middle("-extfile authority.ext"), true),
-        (by_middle(""), false),
-        (
-            format!(
-                "{BY_ROOT}request root root; sign root -extfile authority.ext -signkey root.key"
-            ),
-            false,
-        ),
-    ] {
-        let Some(server) = Server::start_after(&format!("{TOOLS}{script}")) else {
-            return;
-        };
-        for mode in ["prefer", "require"] {
-            check_login(&server, "localhost", &format!("sslmode={mode}"), logged_in);
-        }
-        let full = "sslmode=verify-full&sslrootcert=data/root.crt";
-        if is_trusted {
-            check_login(&server, "localhost", full, logged_in);
-            check_login(&server, "127.0.0.1", full, "invalid peer certificate");
-            check_login(
-                &server,
-                "localhost",
-                &full.replace("root.crt", "other.crt"),
-                "invalid peer certificate",
-            );
-        } else {
-            check_login(&server, "localhost", full, "UnknownIssuer");
-        }
     }
 }
 
