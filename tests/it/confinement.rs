@@ -20,6 +20,7 @@ use crate::binary::{RunToEnd as _, laggard, unconfined_if_needed};
 
 /// It passes `lab-1`.
 const PROGRAM: &str = include_str!("../programs/stages/1.py");
+const JAVA_PROGRAM: &str = include_str!("../programs/java/replica");
 const EXPLANATION: &str = "Grading lets a program use only the files in its own folder";
 
 #[derive(Debug, Deserialize)]
@@ -74,11 +75,31 @@ impl Desk {
         can_confine
     }
 
+    /// Checks that `run` and `grade` both report `message` of the program `text`, and the grade.
+    #[track_caller]
+    fn assert_dies(&self, name: &str, text: &str, message: &str, result: &str) {
+        self.write(name, text);
+        let mut run = laggard(["run", "lab-1", "--program", name]);
+        let output = with_test_jdk(&mut run).current_dir(&self.0).finish();
+        let printed = String::from_utf8_lossy(&output.stdout);
+        let words: Vec<&str> = printed.split_whitespace().collect();
+        assert!(words.join(" ").contains(message), "{printed}");
+        assert_result(with_test_jdk(&mut self.command(name)), result, message);
+    }
+
     /// Returns a `PATH` that begins with the desk's `folder`.
     fn path_with(&self, folder: &str) -> String {
         let rest = env::var("PATH").expect("a PATH");
         format!("{}:{rest}", self.path(folder).display())
     }
+}
+
+/// Prefers the JDK that `.ci/install` has put outside the system's folders.
+fn with_test_jdk(command: &mut assert_cmd::Command) -> &mut assert_cmd::Command {
+    let own = env::var_os("LAGGARD_TEST_JDK").map(|jdk| PathBuf::from(jdk).join("bin"));
+    let rest = env::var_os("PATH").expect("a PATH");
+    let path = env::join_paths(own.into_iter().chain(env::split_paths(&rest)));
+    command.env("PATH", path.expect("no colon in a folder"))
 }
 
 fn first_row(command: &mut assert_cmd::Command) -> Row {
@@ -94,10 +115,15 @@ fn assert_passes(command: &mut assert_cmd::Command) {
 }
 
 #[track_caller]
-fn assert_fails_with(command: &mut assert_cmd::Command, words: &str) {
+fn assert_result(command: &mut assert_cmd::Command, result: &str, words: &str) {
     let row = first_row(command);
-    let reason = row.reason.unwrap_or_default();
-    assert!(row.result != "pass" && reason.contains(words), "{reason}");
+    let reason = row.reason.as_deref().unwrap_or_default();
+    assert!(row.result == result && reason.contains(words), "{row:?}");
+}
+
+#[track_caller]
+fn assert_not_graded(command: &mut assert_cmd::Command, words: &str) {
+    assert_result(command, "not graded", words);
 }
 
 fn real_path(command: &str, arguments: [&str; 2]) -> String {
@@ -142,8 +168,8 @@ fn other_files_and_the_network_are_denied_with_the_reason() {
             let report = desk.command("class").finish().stderr;
             assert!(String::from_utf8_lossy(&report).contains(gap));
         } else {
-            assert_fails_with(&mut desk.command("class"), EXPLANATION);
-            assert_fails_with(&mut desk.command("class/ann/replica.py"), EXPLANATION);
+            assert_not_graded(&mut desk.command("class"), EXPLANATION);
+            assert_not_graded(&mut desk.command("class/ann/replica.py"), EXPLANATION);
             assert_eq!(fs::read(desk.path("marks.csv")).expect("a file"), b"mine");
         }
         let row = first_row(&mut desk.command("class/ann --unconfined"));
@@ -199,7 +225,7 @@ fn a_named_file_gets_the_modules_that_it_imports_and_nothing_else() {
     assert_passes(&mut desk.command("ann.py"));
 
     desk.write("ann.py", &format!("open('marks.csv')\n{PROGRAM}"));
-    assert_fails_with(
+    assert_not_graded(
         &mut desk.command("ann.py"),
         "only the files of its submission",
     );
@@ -247,7 +273,7 @@ fn python_may_be_a_shim_for_a_virtual_environment_in_the_teachers_folder() {
         assert_passes(&mut command());
         desk.hand_in("open(DESK + '/marks.csv').close()");
         if desk.can_confine() {
-            assert_fails_with(&mut command(), EXPLANATION);
+            assert_not_graded(&mut command(), EXPLANATION);
         }
     }
 }
@@ -283,7 +309,96 @@ fn a_script_gets_its_real_interpreter_and_its_runner_and_is_confined() {
         marks.display()
     );
     desk.write("replica.cjs", &solution.replace("constructor() {", &spy));
-    assert_fails_with(&mut command("replica.cjs"), EXPLANATION);
+    assert_not_graded(&mut command("replica.cjs"), EXPLANATION);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_python_program_gets_a_user_name_and_loses_no_mark_for_what_is_withheld() {
+    let desk = Desk::new();
+    desk.hand_in("import getpass; AUTHOR = getpass.getuser()");
+    assert_passes(&mut desk.command("class/ann"));
+
+    desk.hand_in("AUTHOR = os.environ['STUDENTS_NAME']");
+    let mut command = desk.command("class/ann");
+    command.args(unconfined_if_needed());
+    assert_result(&mut command, "fail", "KeyError");
+    assert_not_graded(command.env("STUDENTS_NAME", "ann"), "environment variables");
+
+    if !desk.can_confine() {
+        return;
+    }
+    for statement in ["import pwd; pwd.getpwuid(os.getuid())", "os.getlogin()"] {
+        desk.hand_in(statement);
+        let row = first_row(&mut desk.command("class/ann"));
+        // A system can know a user without a file.
+        assert_ne!(row.result, "fail", "{row:?}");
+    }
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn python_reports_its_own_error() {
+    let desk = Desk::new();
+    let script = "#!/usr/bin/env python3\nimport absent";
+    for (name, text, message, result) in [
+        ("r.py", "values = {;", "SyntaxError: ", "fail"),
+        (
+            "r.py",
+            "import sys; sys.exit('no peers')",
+            "no peers",
+            "fail",
+        ),
+        ("r.py", "stateAccess", "NameError: ", "fail"),
+        ("r.py", "import absent", "named 'absent'", "not graded"),
+        ("script", script, "named 'absent'", "not graded"),
+    ] {
+        desk.assert_dies(name, text, message, result);
+    }
+}
+
+#[test]
+#[ignore = "needs Node.js"]
+fn node_reports_its_own_error() {
+    let desk = Desk::new();
+    #[rustfmt::skip]
+    let cases = [
+        ("r.cjs", "const values = {;", "SyntaxError: Unexpected token ';'", "fail"),
+        ("r.cjs", "if (true) {", "SyntaxError: Unexpected end of input", "fail"),
+        ("r.cjs", "throw 'no ' + 'peers'", "no peers", "fail"),
+        ("r.cjs", "Promise.reject(new TypeError('no peers'))", "TypeError: no peers", "fail"),
+        ("r.cjs", "require('absent')", "Cannot find module 'absent'", "not graded"),
+        ("r.mjs", "import 'absent'", "Cannot find package 'absent'", "not graded"),
+    ];
+    for (name, code, message, result) in cases {
+        let text = format!("#!/usr/bin/env node\n{code}\n");
+        desk.assert_dies(name, &text, message, result);
+    }
+}
+
+#[test]
+#[ignore = "needs Java"]
+fn java_reports_its_own_error() {
+    let desk = Desk::new();
+    #[rustfmt::skip]
+    let cases = [
+        ("void main() { int count = \"\"; }", "error: incompatible types", "fail"),
+        ("void main() { main(); }", "java.lang.StackOverflowError", "fail"),
+        ("static int n = 1 / \"\".length(); void main() {}", "ArithmeticException: / by zero", "fail"),
+        ("import org.absent.Json; void main() {}", "package org.absent does not exist", "not graded"),
+    ];
+    for (code, message, result) in cases {
+        let text = format!("#!/usr/bin/env -S java --source 25\n{code}\n");
+        desk.assert_dies("replica", &text, message, result);
+    }
+}
+
+#[test]
+#[ignore = "needs Java"]
+fn a_java_program_can_read_the_settings_of_its_jdk() {
+    let desk = Desk::new();
+    desk.write("replica", JAVA_PROGRAM);
+    assert_passes(with_test_jdk(&mut desk.command("replica")));
 }
 
 #[test]

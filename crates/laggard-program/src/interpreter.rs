@@ -98,6 +98,7 @@ impl Interpreter {
                 let real = output_of(Command::new(file).args(["-p", "process.execPath"]))?;
                 Self::of_file(Path::new(real.trim_end()))
             }
+            "java" => Self::of_java(file),
             _ => Self::of_file(file),
         };
         let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
@@ -115,17 +116,34 @@ impl Interpreter {
         })
     }
 
+    /// A JDK also has the folder `conf`. conda puts a JDK below its own `lib`, whose libraries the
+    /// JDK needs.
+    fn of_java(file: &Path) -> Option<Self> {
+        let mut java = Self::of_file(file)?;
+        let real = file.canonicalize().ok()?;
+        let outer = beside_bin(file, "lib").and_then(|lib| lib.canonicalize().ok());
+        java.installation.extend(beside_bin(&real, "conf"));
+        java.installation
+            .extend(outer.filter(|lib| real.starts_with(lib)));
+        Some(java)
+    }
+
     /// Takes an installation to have the folders `bin` and `lib`.
     fn of_file(file: &Path) -> Option<Self> {
         let real = file.canonicalize().ok()?;
-        let bin = real.parent().filter(|folder| folder.ends_with("bin"));
-        let lib = bin.map(|bin| bin.with_file_name("lib"));
+        let lib = beside_bin(&real, "lib");
         Some(Self {
             executable: file.into(),
             installation: lib.into_iter().chain([real]).collect(),
             ..Self::default()
         })
     }
+}
+
+/// Returns the folder `name` of the installation whose `bin` has `file`.
+fn beside_bin(file: &Path, name: &str) -> Option<PathBuf> {
+    let bin = file.parent().filter(|folder| folder.ends_with("bin"))?;
+    Some(bin.with_file_name(name))
 }
 
 fn output_of(command: &mut Command) -> Option<String> {

@@ -28,20 +28,14 @@ const OWN_FOLDER: &[&str] = if cfg!(windows) {
 } else {
     &["HOME", "TMPDIR"]
 };
+/// The variables that name the user. They have a fixed value, because runtimes look for a missing one
+/// in files that a confined process cannot read.
+const USER_NAME: [&str; 3] = ["USER", "LOGNAME", "USERNAME"];
 /// The only folder that can be written in a read-only container.
 const SHARED_MEMORY: &str = "/dev/shm";
 
-/// The words with which the C library and common languages report an error, in lower case.
-const DENIED: [&str; 4] = [
-    "permission denied",
-    "operation not permitted",
-    "eacces",
-    "eperm",
-];
-const MISSING: [&str; 2] = ["no such file or directory", "cannot find module"];
-
 /// What the processes of a program get.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct Isolation {
     /// The other files of the submission. Their copies keep their places relative to the program.
     pub files: Vec<PathBuf>,
@@ -119,20 +113,6 @@ impl Isolation {
         }
         confinement.spawn(command, &readable, folder.root.path())
     }
-
-    /// Adds the cause to the text of an error that the isolation may have caused.
-    pub(crate) fn explain(&self, error: &mut String) {
-        let text = error.to_lowercase();
-        let has_any = |words: &[&str]| words.iter().any(|word| text.contains(word));
-        let cause = if self.is_confined() && has_any(&DENIED) {
-            "Grading lets a program use only the files in its own folder, and no network."
-        } else if has_any(&MISSING) {
-            "Grading runs a program in a new folder, which has only the files of its submission."
-        } else {
-            return;
-        };
-        *error = format!("{}. {cause}", error.trim_end_matches('.'));
-    }
 }
 
 impl OwnFolder {
@@ -149,13 +129,20 @@ impl OwnFolder {
         command
             .current_dir(self.program.parent().unwrap_or(self.root.path()))
             .env_clear()
-            .envs(OWN_FOLDER.iter().map(|name| (name, self.root.path())));
+            .envs(OWN_FOLDER.iter().map(|name| (name, self.root.path())))
+            .envs(USER_NAME.map(|name| (name, "student")));
         for name in INHERITED {
             command.envs(env::var_os(name).map(|value| (name, value)));
         }
         let user_base = interpreter.and_then(|known| known.user_base.as_ref());
         command.envs(user_base.map(|base| ("PYTHONUSERBASE", base)));
     }
+}
+
+/// Returns the names of the user's variables that a process does not inherit.
+pub(crate) fn withheld_variables() -> impl Iterator<Item = String> {
+    let names = env::vars_os().filter_map(|(name, _)| name.into_string().ok());
+    names.filter(|name| !INHERITED.contains(&name.as_str()))
 }
 
 /// Resolves the links and `..` in the folder of `file`. The file keeps its name.

@@ -238,10 +238,6 @@ impl Launcher {
         self.greeting.is_some()
     }
 
-    pub(crate) fn isolation(&self) -> Option<&Isolation> {
-        self.isolation.as_ref()
-    }
-
     pub(crate) fn encoding(&self) -> Encoding {
         if self.is_python() {
             Encoding::Frames

@@ -14,20 +14,24 @@
 //! interpreter  finds the real Python, or the interpreter of a script
 //! isolation    gives a process a folder of its own, and few variables
 //! confinement  has the kernel deny a process all else
+//! obstacle     recognises the errors that those two may have caused
 //! system       what the operating system says about a process
 //! encoding     the bytes of a call and of its result
 //! worker       one child process, and its pipes
+//! complaint    finds the error message of a process that has died
 //! reuse        remembers the results that depend on neither time nor chance
 //! pool         gives each thread a process, and replaces those that fail
 //! ```
 
 #![warn(missing_docs)]
 
+mod complaint;
 mod confinement;
 mod encoding;
 mod interpreter;
 mod isolation;
 mod launcher;
+mod obstacle;
 mod pool;
 mod reuse;
 mod system;
@@ -36,6 +40,7 @@ mod worker;
 pub use confinement::{Confinement, is_read_only_container};
 pub use isolation::Isolation;
 pub use launcher::{LoadError, is_python_file};
+pub use obstacle::Obstacle;
 pub use pool::ChildProgram;
 pub use worker::end_all_processes;
 

@@ -115,9 +115,6 @@ impl ChildProgram {
             if let Some(worker) = worker.take() {
                 error.text = worker.without_folder(&error.text);
             }
-            if let Some(isolation) = self.launcher.isolation() {
-                isolation.explain(&mut error.text);
-            }
             self.remember_failure(encoded.to_vec(), result.clone());
         }
         result

@@ -409,6 +409,8 @@ class Runner:
             return {"error": {"text": f"{type(error).__name__}: {error.msg}", "at": at}}
         if isinstance(error, SystemExit):
             text = "the code has called exit()"
+            if isinstance(error.code, str):
+                text += printable(f": {error.code}")
         elif isinstance(error, Unsupported):
             text = str(error)
         else:

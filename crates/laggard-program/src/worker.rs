@@ -2,6 +2,7 @@
 //! process does may block laggard for long, or fill its memory.
 
 use std::{
+    collections::VecDeque,
     io::{self, BufReader, Read as _, Write as _},
     process::{Child, ChildStderr, ChildStdin, ChildStdout, ExitStatus},
     sync::{
@@ -16,6 +17,7 @@ use laggard_sim::protocol::program::CallResult;
 use thiserror::Error;
 
 use crate::{
+    complaint::error_message,
     encoding::{Encoding, ReadError},
     isolation::OwnFolder,
     launcher::{LaunchError, Launched, Launcher},
@@ -27,8 +29,9 @@ use crate::{
 const MAX_CPU_TIME: Duration = Duration::from_secs(20);
 /// How long laggard waits for a result. Reaching this limit says nothing about the program.
 const MAX_WALL_SECONDS: u64 = 60;
-/// How much of the end of standard error is kept, in bytes.
-const MAX_COMPLAINT_BYTES: usize = 300;
+/// How much of the end of standard error is kept, in bytes. Java prints up to 1,024 frames after its
+/// message.
+const MAX_COMPLAINT_BYTES: usize = 500_000;
 
 /// The processes of all programs, for [`end_all_processes`].
 static PROCESSES: Mutex<Vec<Weak<Shared>>> = Mutex::new(Vec::new());
@@ -112,7 +115,7 @@ struct Shared {
     /// The limit because of which the process was ended.
     reached_limit: Mutex<Option<WorkerError>>,
     /// The end of what the process has written to standard error.
-    complaint: Mutex<Vec<u8>>,
+    complaint: Mutex<VecDeque<u8>>,
 }
 
 impl Worker {
@@ -211,11 +214,11 @@ impl Worker {
             Ending::Killed => return WorkerError::Killed,
             Ending::Itself => {}
         }
-        let complaint = String::from_utf8_lossy(&lock(&self.shared.complaint)).into_owned();
-        let last_line = complaint.lines().rfind(|line| !line.trim().is_empty());
+        let mut complaint = lock(&self.shared.complaint);
+        let message = error_message(&String::from_utf8_lossy(complaint.make_contiguous()));
         WorkerError::Died {
             status: status_text(status),
-            complaint: last_line.map_or_else(String::new, |line| format!(": {}", line.trim())),
+            complaint: message.map_or_else(String::new, |message| format!(": {message}")),
         }
     }
 }

@@ -148,8 +148,14 @@ fn grade_all<'a>(
             runs_left -= 1;
             progress.inc(1);
         };
-        let grade = ChildProgram::load_isolated(path, isolation.clone())
-            .map(|program| stage.grade(program.without_texts(), MAX_STAGE_TIME, after_run));
+        let grade = ChildProgram::load_isolated(path, isolation.clone()).map(|program| {
+            stage.grade(
+                program.without_texts(),
+                isolation.clone(),
+                MAX_STAGE_TIME,
+                after_run,
+            )
+        });
         progress.inc(runs_left);
         grade
     });

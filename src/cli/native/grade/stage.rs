@@ -8,6 +8,7 @@ use std::{
 };
 
 use laggard_explain::stage::{StageResult, play};
+use laggard_program::Isolation;
 use laggard_search::story::{Stories, StoryError, StoryId};
 use laggard_sim::{
     Seed,
@@ -31,7 +32,6 @@ const SEEDS_PER_STAGE: u64 = 10;
 pub(super) const MAX_STAGE_TIME: Duration = Duration::from_mins(20);
 
 const ADVICE_ON_TIME: &str = "Grade this submission again when the machine is less busy. If that does not help, look for code that waits or is very slow.";
-const ADVICE_ON_MODULE: &str = "Add that module to the submission or install it, and grade again. From Moodle, download the submissions in folders.";
 
 /// A preset that a program must pass.
 pub(super) struct GradingStage {
@@ -205,10 +205,11 @@ impl GradingStage {
     pub(super) fn grade(
         &self,
         program: impl Program + 'static,
+        isolation: Isolation,
         limit: Duration,
         mut after_run: impl FnMut(),
     ) -> StageGrade {
-        let program = Arc::new(SupervisedProgram::starting_now(program, limit));
+        let program = Arc::new(SupervisedProgram::starting_now(program, isolation, limit));
         for (run, StageRun { scenario, seed, .. }) in self.runs.iter().enumerate() {
             let scenario = Scenario::clone(scenario).with_program(program.clone());
             let scenario = scenario.expect("the runs of a suitable stage suit a program");
@@ -248,10 +249,12 @@ impl Program for IdleProgram {
     }
 }
 
-/// A program whose calls are watched for failures that may be due to the teacher's machine.
+/// A program whose calls are watched for failures that may be due to the teacher's machine, or to
+/// the isolation in which it runs.
 #[derive(Debug)]
 struct SupervisedProgram<P> {
     program: P,
+    isolation: Isolation,
     started: Instant,
     limit: Duration,
     /// Why the stage cannot be graded, whatever the run makes of the failed call.
@@ -263,9 +266,10 @@ impl<P> SupervisedProgram<P> {
         clippy::disallowed_methods,
         reason = "the time can withhold a mark, but cannot change it"
     )]
-    fn starting_now(program: P, limit: Duration) -> Self {
+    fn starting_now(program: P, isolation: Isolation, limit: Duration) -> Self {
         Self {
             program,
+            isolation,
             started: Instant::now(),
             limit,
             obstacle: OnceLock::new(),
@@ -285,14 +289,14 @@ impl<P> SupervisedProgram<P> {
         };
         for error in results.iter().filter_map(|result| result.error.as_ref()) {
             let advice = if error.is_inconclusive {
-                ADVICE_ON_TIME
-            } else if error.text.starts_with("ModuleNotFoundError") {
-                ADVICE_ON_MODULE
+                ADVICE_ON_TIME.to_owned()
+            } else if let Some(obstacle) = self.isolation.obstacle(&error.text) {
+                obstacle.to_string()
             } else {
                 continue;
             };
             self.obstacle
-                .get_or_init(|| with_advice(&error.text, advice));
+                .get_or_init(|| with_advice(&error.text, &advice));
         }
         results
     }
@@ -327,9 +331,9 @@ mod tests {
     #[test]
     fn a_stage_that_runs_out_of_wall_time_is_not_graded() {
         let stage = first_stage();
-        let in_time = stage.grade(IdleProgram, Duration::MAX, || {});
+        let in_time = stage.grade(IdleProgram, Isolation::default(), Duration::MAX, || {});
         assert!(matches!(in_time, StageGrade::Failed { .. }), "{in_time:?}");
-        let late = stage.grade(IdleProgram, Duration::ZERO, || {});
+        let late = stage.grade(IdleProgram, Isolation::default(), Duration::ZERO, || {});
         assert!(matches!(late, StageGrade::NotGraded { .. }), "{late:?}");
     }
 }
