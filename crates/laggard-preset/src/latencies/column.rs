@@ -6,6 +6,8 @@ use super::{
 };
 use crate::file::LatencyUnit;
 
+/// The name of the format.
+pub(super) const NAME: &str = "one number a line";
 /// The lines that may stand above the numbers: a title, and a heading.
 const MAX_HEADINGS: usize = 3;
 
@@ -20,17 +22,47 @@ pub(super) fn is_column(text: &str) -> bool {
     })
 }
 
+/// Returns an error if the text begins like a table with several columns.
+pub(super) fn several_columns(text: &str) -> Option<FormatError> {
+    let rows: Vec<_> = cells(text).take(MAX_HEADINGS + 2).collect();
+    rows.array_windows().find_map(|[(_, above), (line, row)]| {
+        ['\t', ';', ','].into_iter().find_map(|separator| {
+            let fields = |row: &str| -> Vec<bool> {
+                let fields = row.split(separator);
+                fields
+                    .map(|it| is_number(it.trim_matches([' ', '"'])))
+                    .collect()
+            };
+            let (above, numbers) = (fields(above), fields(row));
+            // Without a heading, a comma may belong to a number.
+            let is_table = numbers.len() > 1
+                && numbers.len() == above.len()
+                && numbers.contains(&true)
+                && (separator != ',' || above.contains(&false));
+            is_table.then_some(FormatError::SeveralColumns {
+                line: *line,
+                columns: numbers.len(),
+            })
+        })
+    })
+}
+
 pub(super) fn read_numbers(text: &str, ignored: &mut IgnoredText) -> ReadResult {
     let mut cells = cells(text).peekable();
     let headings: Vec<_> = std::iter::from_fn(|| cells.next_if(|(_, it)| is_heading(it))).collect();
-    let unit = headings
-        .iter()
-        .rev()
-        .find_map(|(_, it)| unit_in_brackets(it));
+    // A title of several words may end in one that only looks like a unit, so it needs brackets.
+    let mut upwards = headings.iter().rev().enumerate();
+    let unit = upwards.find_map(|(height, (_, heading))| {
+        if height > 0 && heading.contains(' ') {
+            unit_in_brackets(heading)
+        } else {
+            unit_at_end(heading)
+        }
+    });
     for (line, heading) in &headings {
         // Any other line may be a measurement that has failed.
         let is_plain = headings.len() == 1 && !heading.split_whitespace().any(is_number);
-        if !is_plain && (unit.is_none() || unit_in_brackets(heading) != unit) {
+        if !is_plain && (unit.is_none() || unit_at_end(heading) != unit) {
             ignored.add(heading, *line);
         }
     }
@@ -83,6 +115,41 @@ fn is_heading(cell: &str) -> bool {
 
 /// Returns the unit of a heading such as `latency (ms)`.
 fn unit_in_brackets(heading: &str) -> Option<LatencyUnit> {
-    let (_, symbol) = heading.strip_suffix([')', ']'])?.rsplit_once(['(', '['])?;
-    parse_unit(symbol.trim()).ok()
+    let (_, word) = heading.strip_suffix([')', ']'])?.rsplit_once(['(', '['])?;
+    unit_called(word.trim())
+}
+
+/// Returns the unit of a heading such as `latency (ms)`, `latency_ms`, `latencyMs` or `time in seconds`.
+fn unit_at_end(heading: &str) -> Option<LatencyUnit> {
+    if heading.ends_with([')', ']']) {
+        return unit_in_brackets(heading);
+    }
+    let mut before = heading.trim_end_matches(char::is_alphabetic);
+    if heading.ends_with(char::is_lowercase)
+        && let Some(capital) = heading.rfind(char::is_uppercase)
+    {
+        before = &heading[..capital.max(before.len())];
+    }
+    let word = &heading[before.len()..];
+    let unit = unit_called(word)?;
+    let lower_case = before.to_lowercase();
+    let is_rate = lower_case
+        .trim_end_matches([' ', '_', '-'])
+        .ends_with("per")
+        || before.ends_with('/') && unit == LatencyUnit::S;
+    let is_country = word == "US" && before.contains(char::is_lowercase);
+    (!is_rate && !is_country && !before.ends_with(['\'', '’'])).then_some(unit)
+}
+
+/// Returns the unit with this symbol or name.
+fn unit_called(word: &str) -> Option<LatencyUnit> {
+    parse_unit(word)
+        .ok()
+        .or_else(|| match word.to_lowercase().trim_end_matches('s') {
+            "nsec" | "nano" | "nanosecond" => Some(LatencyUnit::Ns),
+            "usec" | "micro" | "microsecond" => Some(LatencyUnit::Us),
+            "msec" | "milli" | "millisecond" => Some(LatencyUnit::Ms),
+            "sec" | "second" => Some(LatencyUnit::S),
+            _ => None,
+        })
 }

@@ -53,6 +53,14 @@ pub enum FormatError {
         /// The number of its columns.
         columns: usize,
     },
+    /// A table of no known tool has more than the one column of latencies.
+    #[error("line {line} has {columns} columns; keep only the column of latencies")]
+    SeveralColumns {
+        /// The number of the line.
+        line: usize,
+        /// The number of its columns.
+        columns: usize,
+    },
     /// A row of a table does not have the columns of its first line.
     #[error("line {line} does not have the {columns} columns of line {first}")]
     UnevenRow {

@@ -215,7 +215,7 @@ pub static FORMATS: [LatencyFormat; 24] = [
         },
     },
     LatencyFormat {
-        name: "one number a line",
+        name: column::NAME,
         matches: column::is_column,
         support: Read {
             read: column::read_numbers,

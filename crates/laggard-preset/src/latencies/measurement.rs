@@ -12,6 +12,7 @@ use laggard_support::{
 
 use super::{
     FormatError, IgnoredText,
+    column::{self, several_columns},
     formats::{FORMATS, FormatSupport},
     series::{BucketPosition, LatencyRange, LatencySeries},
     tool_output::WITHOUT_QUEUE,
@@ -116,10 +117,14 @@ impl Measurement {
         series: Option<&str>,
     ) -> Result<Self, LatencyError> {
         let lower_case = text.to_ascii_lowercase();
+        let table = || {
+            let format = "a table";
+            several_columns(text).map(|why| LatencyError::Damaged { format, why })
+        };
         let known = FORMATS
             .iter()
             .find(|format| (format.matches)(&lower_case))
-            .ok_or(LatencyError::UnknownFormat)?;
+            .ok_or_else(|| table().unwrap_or(LatencyError::UnknownFormat))?;
         let format = known.name;
         let (read, caveat) = match known.support {
             FormatSupport::Read { read, caveat } => (read, caveat),
@@ -133,7 +138,12 @@ impl Measurement {
         };
         let damaged = |why| LatencyError::Damaged { format, why };
         let mut ignored = IgnoredText::default();
-        let mut all = read(text, &mut ignored).map_err(damaged)?;
+        let mut all = read(text, &mut ignored).map_err(|why| match why {
+            FormatError::InvalidNumber { .. } if format == column::NAME => {
+                table().unwrap_or(damaged(why))
+            }
+            _ => damaged(why),
+        })?;
         all.retain(|series| !series.buckets.is_empty());
         if all.is_empty() {
             return Err(damaged(FormatError::NoLatencies));
