@@ -23,7 +23,7 @@ use self::{cells::Cells, layout::Layout};
 use super::{
     files::read_submission,
     result::GradeResult,
-    sender::{Account, given_name_first, is_number, spelling, spellings},
+    sender::{Account, Sender, given_name_first, is_number, spelling, spellings},
     table::printable,
 };
 
@@ -82,6 +82,10 @@ pub(super) struct ClassListError {
 enum TableError {
     #[error("it needs a row of headings and a row for each student")]
     NoStudents,
+    #[error(
+        "it needs a row of headings, but row {number} has an e-mail address, like a student's row"
+    )]
+    NoHeadings { number: usize },
     #[error("row {number} has more cells than there are headings")]
     LongRow { number: usize },
     #[error("row {number} has only one cell, but the headings must come first, without a title")]
@@ -519,11 +523,29 @@ impl ClassList {
         notes
     }
 
+    /// Returns true if the path of a submission points to the first row, as if that were a student.
+    fn has_sender_as_heading(&self, mark: &SubmissionMark) -> bool {
+        let Some(first) = Student::of(0, &self.rows, self.layout) else {
+            return false;
+        };
+        let sender = Sender::of(Path::new(&mark.file));
+        let account = mark.account.as_ref().and_then(Account::name);
+        let names = sender.possible_names().into_iter().chain(account);
+        names
+            .chain([&*sender.folder])
+            .any(|name| !name.is_empty() && first.rotations.contains(&spelling(name)))
+    }
+
     /// Returns a warning if a file does not belong to exactly one student.
     fn mismatch(&self, mark: &SubmissionMark) -> Option<String> {
         let file = printable(&mark.file);
         match &mark.rows[..] {
             [_] => None,
+            [] if self.has_sender_as_heading(mark) => Some(format!(
+                "warning: `{file}` was not entered, because it matches {}, which was taken for the headings\n\
+                 help: the class list needs a row of headings, so add a first row such as `Name`",
+                self.label(0)
+            )),
             [] => Some(format!(
                 "warning: `{file}` was not entered, because it matches nobody on the class list"
             )),

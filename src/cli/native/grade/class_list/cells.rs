@@ -49,6 +49,11 @@ impl Cells {
             return Err(TableError::Title { number: numbers[0] });
         }
 
+        let mut columns = headings.iter().zip(&rows[1]);
+        if columns.any(|(heading, cell)| is_address(heading) && is_address(cell)) {
+            return Err(TableError::NoHeadings { number: numbers[0] });
+        }
+
         let width = headings.len();
         for (&number, row) in numbers.iter().zip(&mut rows) {
             if !are_blank(row.get(width..).unwrap_or_default()) {
@@ -76,6 +81,11 @@ fn records(text: &str, delimiter: u8) -> impl Iterator<Item = (usize, Vec<String
         record.iter().map(str::to_owned).collect::<Vec<_>>()
     });
     (1..).zip(rows).filter(|(_, row)| !are_blank(row))
+}
+
+fn is_address(cell: &str) -> bool {
+    let parts = cell.trim().split_once('@');
+    parts.is_some_and(|(user, host)| !user.is_empty() && !user.contains(' ') && host.contains('.'))
 }
 
 fn are_blank(cells: &[String]) -> bool {
