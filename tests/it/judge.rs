@@ -178,8 +178,8 @@ fn a_failed_write_that_was_read_is_named() {
         );
         assert!(printed.contains(named), "{printed}");
     }
-    // The failed write is also named if an earlier write had the same value. It is not named if the
-    // read returned a different value.
+    // The failed write is not named if a successful write had the same value, or if the read
+    // returned a different value.
     let before = "2 :invoke :write 7\n2 :ok :write 7\n2 :invoke :write 8\n2 :ok :write 8\n";
     let printed = ends(
         1,
@@ -187,8 +187,7 @@ fn a_failed_write_that_was_read_is_named() {
         &(before.to_owned() + text),
     );
     assert!(
-        printed.contains("7 was old by then")
-            && printed.contains("Process 0 write 7 on lines 5-6 would"),
+        printed.contains("7 was old by then") && !printed.contains("would explain it"),
         "{printed}"
     );
     let printed = ends(

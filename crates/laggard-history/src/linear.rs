@@ -7,13 +7,18 @@
 //! decide      one object: by zones where every value is written once, else by search
 //! initial     the values to try for an object that may begin with any
 //! witness     the fewest operations that show the violation, and the reason in plain words
+//! episode     a witness among the last operations before the violation
+//! hints       a mistake of the test without which the object would hold
+//! listing     a witness as lines of text
 //! sequential  the same question without real time, for all objects at once
 //! weaker      any model by its name, including those below sequential consistency
 //! ```
 
 mod decide;
+mod episode;
+mod hints;
 mod initial;
-mod initial_hint;
+mod listing;
 mod machine;
 mod parallel;
 mod plan;

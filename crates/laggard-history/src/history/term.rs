@@ -73,6 +73,14 @@ impl HistoryValue {
         self != other && self.digits().is_some_and(|own| other.digits() == Some(own))
     }
 
+    /// Returns a value that is equal for all spellings of a number, also within a set.
+    pub(crate) fn with_numbers_alike(&self) -> Self {
+        match self {
+            Self::Set(members) => Self::set(members.iter().map(Self::with_numbers_alike).collect()),
+            _ => self.digits().map_or_else(|| self.clone(), Self::Number),
+        }
+    }
+
     /// Returns the value as a number without a suffix or trailing zeros, if it looks like one.
     fn digits(&self) -> Option<String> {
         match self {

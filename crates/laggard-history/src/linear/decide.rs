@@ -20,14 +20,9 @@ const NEAR_SEARCH_STEPS: u64 = 20_000;
 pub(super) enum CheckMethod {
     /// The quickest method that applies.
     Best,
-    /// Always a search.
-    #[cfg_attr(
-        not(test),
-        expect(
-            dead_code,
-            reason = "only tests force a search, to compare the methods"
-        )
-    )]
+    /// As [`Self::Best`], but it does not look for the first return that has no order.
+    OrderOnly,
+    /// Always a search. Tests use it to compare the methods.
     Search,
 }
 
@@ -70,10 +65,12 @@ fn decide_relevant(
 ) -> CheckReport {
     match kind {
         ObjectEncoding::Register { initial }
-            if method == CheckMethod::Best && zones::applies(*initial, ops) =>
+            if method != CheckMethod::Search && zones::applies(*initial, ops) =>
         {
             let result = if zones::is_linearizable(*initial, ops) {
                 LinearizationResult::Order
+            } else if method == CheckMethod::OrderOnly {
+                LinearizationResult::NoOrder { due: 0 }
             } else {
                 LinearizationResult::NoOrder {
                     due: zones::first_contradiction(*initial, ops),
@@ -86,15 +83,15 @@ fn decide_relevant(
             }
         }
         ObjectEncoding::Register { initial } => {
-            search(kind, ops, budget, || RegisterState::new(*initial))
+            search(kind, ops, budget, method, || RegisterState::new(*initial))
         }
-        ObjectEncoding::Text { texts, initial } => {
-            search(kind, ops, budget, || TextState::new(texts, *initial, ops))
-        }
-        ObjectEncoding::Set { reads, initial } => {
-            search(kind, ops, budget, || SetState::new(reads, initial, ops))
-        }
-        ObjectEncoding::Counter { numbers, initial } => search(kind, ops, budget, || {
+        ObjectEncoding::Text { texts, initial } => search(kind, ops, budget, method, || {
+            TextState::new(texts, *initial, ops)
+        }),
+        ObjectEncoding::Set { reads, initial } => search(kind, ops, budget, method, || {
+            SetState::new(reads, initial, ops)
+        }),
+        ObjectEncoding::Counter { numbers, initial } => search(kind, ops, budget, method, || {
             CounterState::new(numbers, *initial, ops)
         }),
         ObjectEncoding::AnyInitial(_) => decide_any_initial(kind, ops, budget, method),
@@ -161,6 +158,7 @@ fn search<M: StateMachine>(
     kind: &ObjectEncoding,
     ops: &[EncodedOperation],
     budget: Budget,
+    method: CheckMethod,
     machine: impl Fn() -> M,
 ) -> CheckReport {
     let plan = SearchPlan::new(ops, M::can_erase);
@@ -174,6 +172,7 @@ fn search<M: StateMachine>(
     let mut low = search.most_returns_passed();
     let mut high = search.latest_failing_return();
     match result {
+        _ if method == CheckMethod::OrderOnly => return report,
         LinearizationResult::Order => return report,
         LinearizationResult::NoOrder { .. } => {}
         // The budget is spent, but a few operations near the stuck one may still prove a violation.

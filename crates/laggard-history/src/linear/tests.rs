@@ -3,6 +3,7 @@
 
 mod hand_made;
 mod laws;
+mod listed;
 mod together;
 
 use std::collections::BTreeSet;

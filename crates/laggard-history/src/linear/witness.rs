@@ -1,18 +1,15 @@
 //! Finds the fewest operations that show a violation, and explains them.
 //!
 //! An operation that is left out is forgotten, not undone. A forgotten read was never seen, and a
-//! forgotten write may have happened at any moment of the history, or never. The witness therefore
-//! has no valid order, whatever the other operations did. Each of its operations is needed, because
-//! a valid order exists without any one of them.
-//!
-//! The explanation also names a failed operation whose value was read nevertheless. Such an
-//! operation should not have happened. It is named if assuming that it may have happened gives the
-//! witness a valid order.
+//! forgotten write may have happened or not. The witness therefore has no valid order, whatever the
+//! other operations did. It is taken from the last [`episode`] if that is enough, and otherwise from
+//! the whole history, in which a forgotten write may have happened at any moment.
 
 use super::{
     Budget,
     decide::{CheckMethod, decide, keep_only, known_at_return, search_near},
-    initial_hint::initial_hint,
+    episode,
+    hints::Suspicion,
     machine::CounterState,
     problem::{EncodedHistory, ObjectEncoding},
     search::LinearizationResult,
@@ -32,7 +29,8 @@ const MAX_COUNTER_OPERATIONS: usize = 200;
 /// Tells if every operation of a witness is needed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Minimality {
-    /// Without any one of them, a valid order exists.
+    /// Without any one of them, a valid order exists. The write of the value that the culprit saw
+    /// is always kept.
     Proved,
     /// The proof would have cost too much.
     Unproved,
@@ -61,8 +59,11 @@ pub(super) fn shrink(
     if kind.is_counter() && ops.len() > MAX_COUNTER_OPERATIONS {
         return (known_at_return(ops, culprit), Minimality::Unproved);
     }
-    let mut spent = 0;
-    let mut is_violated = |kept: &[u32]| try_subset(problem, kept, memory, &mut spent);
+    let mut attempts = Attempts { memory, spent: 0 };
+    if let Some(found) = episode::witness(problem, culprit, &mut attempts) {
+        return found;
+    }
+    let mut is_violated = |kept: &[u32]| attempts.is_violated(problem, kept);
     let shown = search_near(kind, ops, culprit, |kept| is_violated(kept) == Some(true));
     minimize(
         shown.unwrap_or_else(|| known_at_return(ops, culprit)),
@@ -70,32 +71,31 @@ pub(super) fn shrink(
     )
 }
 
-/// Returns whether the operations `kept` alone have no order, or `None` if the answer would cost
-/// too much. Adds the cost to `spent`.
-fn try_subset(
-    problem: &EncodedHistory,
-    kept: &[u32],
+/// The attempts to leave operations out, which share a budget.
+pub(super) struct Attempts {
     memory: usize,
-    spent: &mut u64,
-) -> Option<bool> {
-    if *spent > TOTAL_TRY_STEPS {
-        return None;
-    }
-    let ops = keep_only(&problem.ops, kept);
-    let decided = decide(
-        &problem.kind,
-        &ops,
-        Budget {
+    spent: u64,
+}
+
+impl Attempts {
+    /// Returns whether the operations `kept` alone have no order, or `None` if the answer would
+    /// cost too much.
+    pub(super) fn is_violated(&mut self, problem: &EncodedHistory, kept: &[u32]) -> Option<bool> {
+        if self.spent > TOTAL_TRY_STEPS {
+            return None;
+        }
+        let ops = keep_only(&problem.ops, kept);
+        let budget = Budget {
             steps: TRY_STEPS,
-            memory,
-        },
-        CheckMethod::Best,
-    );
-    *spent += decided.steps + ops.len() as u64 / 4;
-    match decided.result {
-        LinearizationResult::NoOrder { .. } => Some(true),
-        LinearizationResult::Order => Some(false),
-        LinearizationResult::Exhausted(_) => None,
+            memory: self.memory,
+        };
+        let decided = decide(&problem.kind, &ops, budget, CheckMethod::Best);
+        self.spent += decided.steps + ops.len() as u64 / 4;
+        match decided.result {
+            LinearizationResult::NoOrder { .. } => Some(true),
+            LinearizationResult::Order => Some(false),
+            LinearizationResult::Exhausted(_) => None,
+        }
     }
 }
 
@@ -135,13 +135,7 @@ pub(crate) fn minimize(
     }
 }
 
-/// How many failed operations are tried, the latest first, and the steps for each.
-const MAX_TRIED: usize = 8;
-const STEPS: u64 = 20_000;
-/// No failed operation is tried if the history has more changes than this.
-const MAX_CHANGES: usize = 20_000;
-
-/// Explains a witness, and names the failed operation that would make it possible, if there is one.
+/// Explains a witness, with a hint if a mistake of the test accounts for it.
 pub(super) fn explain_violation(
     history: &History,
     object: &ObjectHistory,
@@ -156,7 +150,6 @@ pub(super) fn explain_violation(
         .map(|index| &object.operations[*index]);
     let saw = culprit.action.as_ref().observed_value();
     let violation = saw.map(|saw| Violation {
-        object,
         initial: history.initial.known(),
         culprit,
         saw,
@@ -167,18 +160,26 @@ pub(super) fn explain_violation(
     } else {
         None
     };
-    let reason = bounds.or_else(|| violation.as_ref()?.reason()).unwrap_or_else(|| {
-        format!(
-            "Each of these {} operations takes effect between its two lines, and they have no order even if all \
-             others happened at any time or never.",
-            witness.len()
-        )
+    let reason = bounds
+        .or_else(|| violation.as_ref()?.reason())
+        .unwrap_or_else(|| {
+            format!(
+                "These {} operations have no order, whichever of the others took effect.",
+                witness.len()
+            )
+        });
+    let hint = saw.and_then(|saw| {
+        let suspicion = Suspicion {
+            history,
+            object,
+            culprit,
+            saw,
+            is_alone: witness.len() == 1,
+            memory: budget.memory,
+        };
+        suspicion.hint()
     });
-    let failed = violation
-        .and_then(|violation| violation.explain_by_failed(history, witness, budget.memory));
-    let cause =
-        failed.or_else(|| initial_hint(history, object, culprit, saw?, witness, budget.memory));
-    let reason = cause.map_or(reason.clone(), |cause| format!("{reason} {cause}"));
+    let reason = hint.map_or(reason.clone(), |hint| format!("{reason} {hint}"));
     [contradiction_text(culprit), reason]
 }
 
@@ -204,31 +205,8 @@ fn bounds_text(history: &History, object: &ObjectHistory, read: usize) -> Option
         })
 }
 
-/// The object's history if only the witness is known: any other change may have happened at any time, or never.
-fn keep_only_witness(object: &ObjectHistory, witness: &[usize]) -> Option<ObjectHistory> {
-    let known =
-        object
-            .operations
-            .iter()
-            .enumerate()
-            .filter_map(|(index, operation)| match operation.action {
-                _ if witness.binary_search(&index).is_ok() => Some(operation.clone()),
-                ObjectAction::Read(_) => None,
-                _ => Some(Operation {
-                    invoked: 0,
-                    returned: None,
-                    ..operation.clone()
-                }),
-            });
-    let operations: Vec<Operation> = known.take(MAX_CHANGES + 1).collect();
-    (operations.len() <= MAX_CHANGES).then_some(ObjectHistory {
-        key: None,
-        operations,
-    })
-}
-
 /// True if an action can have contributed to the value `saw`.
-fn may_explain(action: &ObjectAction, saw: &HistoryValue) -> bool {
+pub(super) fn may_explain(action: &ObjectAction, saw: &HistoryValue) -> bool {
     match (action, saw) {
         (ObjectAction::Write(value) | ObjectAction::Cas(_, value), _) => value == saw,
         (ObjectAction::Append(HistoryValue::Text(piece)), HistoryValue::Text(text)) => {
@@ -253,7 +231,6 @@ pub(super) fn contradiction_text(culprit: &Operation) -> String {
 
 /// A violation by the value that one operation saw.
 struct Violation<'a> {
-    object: &'a ObjectHistory,
     /// `None` if the object may begin with any value.
     initial: Option<&'a HistoryValue>,
     culprit: &'a Operation,
@@ -263,49 +240,6 @@ struct Violation<'a> {
 }
 
 impl Violation<'_> {
-    fn explain_by_failed(
-        &self,
-        history: &History,
-        witness: &[usize],
-        memory: usize,
-    ) -> Option<String> {
-        let Self {
-            object,
-            culprit,
-            saw,
-            ..
-        } = *self;
-        let mut failed = history
-            .failed(object)
-            .filter(|failed| {
-                Some(failed.invoked) <= culprit.returned && may_explain(&failed.action, saw)
-            })
-            .take(MAX_TRIED)
-            .peekable();
-        failed.peek()?;
-        let mut known = keep_only_witness(object, witness)?;
-        let failed = failed.find(|failed| {
-            known.operations.push(Operation {
-                returned: None,
-                ..failed.clone()
-            });
-            let EncodedHistory { kind, ops } =
-                EncodedHistory::new(&known, history.model, &history.initial);
-            known.operations.pop();
-            let budget = Budget {
-                steps: STEPS,
-                memory,
-            };
-            decide(&kind, &ops, budget, CheckMethod::Best).result == LinearizationResult::Order
-        })?;
-        let process = &failed.process;
-        let action = action_text(&failed);
-        Some(format!(
-            "Process {process} {action} would explain it; but that failed, which means that it did not happen, \
-             and yet it was read."
-        ))
-    }
-
     /// Returns true if `addition` added something before the culprit began, the culprit did not see
     /// it, and no other operation can have erased it in between.
     fn is_missing(&self, addition: &Operation) -> bool {
@@ -335,42 +269,14 @@ impl Violation<'_> {
             [] => {
                 let saw = saw.short();
                 let initial = self.initial?;
-                let hint = self.number_format_hint().unwrap_or_default();
                 Some(format!(
-                    "Nothing in this history can have left {saw}, and it began with {initial}.{hint}"
+                    "Nothing in this history can have left {saw}, and it began with {initial}."
                 ))
             }
             [other] => self.with_one(other),
             [a, b] => self.with_two(a, b).or_else(|| self.with_two(b, a)),
             _ => None,
         }
-    }
-
-    /// Returns a hint if a number was read as a text, or in a different notation from the one in
-    /// which it was written.
-    fn number_format_hint(&self) -> Option<String> {
-        let brought =
-            self.object
-                .operations
-                .iter()
-                .filter_map(|operation| match &operation.action {
-                    ObjectAction::Write(value)
-                    | ObjectAction::Cas(_, value)
-                    | ObjectAction::Add(value) => Some(value),
-                    _ => None,
-                });
-        let mut known = elements(self.initial?).iter().chain(brought);
-        let (seen, brought) = known.find_map(|brought| {
-            let seen = elements(self.saw)
-                .iter()
-                .find(|seen| seen.is_same_number(brought))?;
-            Some((seen, brought))
-        })?;
-        let brought = kind(brought);
-        let seen = kind(seen);
-        Some(format!(
-            " There is {brought}, which is another value than {seen}: if both mean one number, write them alike."
-        ))
     }
 
     fn with_one(&self, other: &Operation) -> Option<String> {
@@ -420,23 +326,6 @@ impl Violation<'_> {
             )
         })
     }
-}
-
-fn elements(value: &HistoryValue) -> &[HistoryValue] {
-    match value {
-        HistoryValue::Set(members) => members,
-        other => std::slice::from_ref(other),
-    }
-}
-
-/// `the number 1`, `the text "1"`.
-fn kind(value: &HistoryValue) -> String {
-    let kind = if matches!(value, HistoryValue::Text(_)) {
-        "text"
-    } else {
-        "number"
-    };
-    format!("the {kind} {}", value.short())
 }
 
 /// Returns true if the operation can remove the effect of other operations.

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use laggard_history::{
     History, ObjectHistory, OutcomeCounts,
     formats::{HistoryFormat, IgnoredPart},
-    linear::{Budget, HistoryVerdict, Minimality, ObjectVerdict, OverallVerdict, Witness},
+    linear::{Budget, HistoryVerdict, ObjectVerdict, OverallVerdict},
     shortened_to,
 };
 use laggard_run::Outcome;
@@ -17,12 +17,10 @@ use crate::cli::error::exit_code;
 /// If a history has more keys than this, the report lists only the violated and undecided keys, up
 /// to this number.
 const MAX_KEYS: usize = 20;
-/// The number of a witness's operations that the report lists.
-const MAX_OPERATIONS: usize = 12;
 /// The number of ignored parts that the text names. JSON has all.
 const MAX_IGNORED: usize = 10;
-/// Longer values are shortened in the middle.
-const MAX_VALUE_LENGTH: usize = 100;
+/// Longer keys are shortened in the middle.
+const MAX_KEY_LENGTH: usize = 100;
 
 pub(super) struct JudgeReport<'a> {
     pub(super) name: &'a str,
@@ -49,7 +47,7 @@ impl JudgeReport<'_> {
 
     fn key_label(&self, object: &ObjectHistory) -> String {
         match &object.key {
-            Some(key) => format!("key {}", shortened_to(&key.to_string(), MAX_VALUE_LENGTH)),
+            Some(key) => format!("key {}", shortened_to(&key.to_string(), MAX_KEY_LENGTH)),
             None if self.verdict.consistency.is_local() => "the only key".to_owned(),
             None => "all keys together".to_owned(),
         }
@@ -81,7 +79,9 @@ impl JudgeReport<'_> {
                 self.key_label(object)
             );
             if let ObjectVerdict::Violated(Some(witness)) = verdict {
-                write_witness(&mut text, object, witness);
+                for line in witness.lines(object) {
+                    let _ = writeln!(text, "    {line}");
+                }
             }
         }
 
@@ -124,31 +124,5 @@ impl JudgeReport<'_> {
             let _ = writeln!(text, "{caveat}");
         }
         text
-    }
-}
-
-fn write_witness(text: &mut String, object: &ObjectHistory, witness: &Witness) {
-    for line in &witness.explanation {
-        let _ = writeln!(text, "    {line}");
-    }
-    let shown = &witness.operations[..witness.operations.len().min(MAX_OPERATIONS)];
-    for index in shown {
-        let operation = &object.operations[*index];
-        let mark = if *index == witness.culprit { ">" } else { " " };
-        let description = shortened_to(&operation.to_text(), MAX_VALUE_LENGTH);
-        let _ = writeln!(
-            text,
-            "    {mark} {:<16} process {:<4} {description}",
-            operation.lines, operation.process
-        );
-    }
-    let omitted = witness.operations.len() - shown.len();
-    if omitted > 0 {
-        let _ = writeln!(text, "      and {omitted} more");
-    }
-    if witness.minimality == Minimality::Unproved {
-        text.push_str(
-            "      some of these may be unnecessary; checking that would have taken too long\n",
-        );
     }
 }

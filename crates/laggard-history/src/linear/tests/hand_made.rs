@@ -270,7 +270,7 @@ fn a_compare_and_set_sees_what_it_replaces() {
         HistoryValue::Nil,
         &[&start[..], &[(cas(1, 3), 4, Some(5))]].concat(),
     );
-    assert_eq!(lines, [11, 21], "one write of 1 serves one of the two");
+    assert_eq!(lines, [1, 11, 21], "one write of 1 serves one of the two");
     // Two compare-and-sets expect the same value, so only one can succeed.
     let race = [(cas(0, 1), 0, Some(9)), (cas(0, 2), 0, Some(9))];
     assert_eq!(violated(model, number(0), &race).0, [1, 11]);

@@ -186,11 +186,25 @@ fn a_witness_has_no_order_and_nothing_of_it_can_be_spared() {
         let (kept, smallest) = shrink(&problem, due, 1 << 28);
         assert_eq!(smallest, Minimality::Proved);
         sizes[kept.len()] += 1;
-        assert!(
-            !by_definition(kind, &keep_only(ops, &kept)),
-            "history {seed}: {kept:?} of {ops:?}"
-        );
-        for spared in &kept {
+        let others: Vec<u32> = (0..)
+            .take(ops.len())
+            .filter(|op| !kept.contains(op) && !ops[*op as usize].action.is_read())
+            .collect();
+        for chosen in 0..1_u32 << others.len() {
+            let happened = (0..).zip(&others).filter(|(bit, _)| chosen >> bit & 1 == 1);
+            let happened = happened.map(|(_, op)| op).chain(&kept);
+            let happened: Vec<_> = happened.map(|op| ops[*op as usize]).collect();
+            assert!(
+                !by_definition(kind, &happened),
+                "history {seed}: {kept:?} of {ops:?}"
+            );
+        }
+        // The write of the value that was seen is shown in any case.
+        let saw = ops[due as usize].action.observed_value();
+        let source = kept
+            .iter()
+            .find(|op| saw.is_some() && ops[**op as usize].action.written_value() == saw);
+        for spared in kept.iter().filter(|op| Some(*op) != source) {
             let rest: Vec<u32> = kept.iter().copied().filter(|op| op != spared).collect();
             assert!(
                 by_definition(kind, &keep_only(ops, &rest)),

@@ -128,7 +128,8 @@ struct WitnessJson<'a> {
     words: &'a [String],
     /// The operations that no order explains.
     operations: Vec<WitnessOperationJson<'a>>,
-    /// Whether the search has proved that each of these operations is needed.
+    /// Whether the search has proved that each of these operations is needed, apart from the write of
+    /// the value that was read.
     smallest: bool,
 }
 
