@@ -187,7 +187,7 @@ fn verdicts(
 }
 
 #[test]
-fn a_run_read_back_from_edn_is_judged_as_the_run_itself() {
+fn a_run_read_back_from_edn_or_json_is_judged_as_the_run_itself() {
     let mut judged = 0;
     let mut violated = 0;
     for (name, scenario) in presets() {
@@ -206,6 +206,16 @@ fn a_run_read_back_from_edn_is_judged_as_the_run_itself() {
             let read = laggard_history::formats::read(text.as_bytes(), None)
                 .unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
             assert_eq!(verdicts(modelled.model, read.operations), itself, "{name}");
+            if key.is_none() {
+                let json = run.text(ExportFormat::Json, None).expect("any run");
+                let read = laggard_history::formats::read(json.as_bytes(), None)
+                    .unwrap_or_else(|error| panic!("{name}: {error}"));
+                let [mut from_json, mut expected] =
+                    [verdicts(modelled.model, read.operations), itself.clone()];
+                from_json.sort();
+                expected.sort();
+                assert_eq!(from_json, expected, "{name} in JSON");
+            }
             judged += 1;
             if itself.iter().any(|(_, verdict)| *verdict == "violated") {
                 violated += 1;

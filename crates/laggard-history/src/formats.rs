@@ -7,10 +7,14 @@
 
 mod edn;
 mod etcd;
+mod event_times;
+mod failure;
 mod fields;
 mod ignored;
 mod jepsen;
 mod json;
+mod keys;
+mod moment;
 mod pair;
 mod place;
 mod read;
@@ -24,5 +28,7 @@ pub use recording::{
     HistoryFormat, IgnoredPart, MAX_BYTES, MAX_DIGITS, MAX_EVENTS, MAX_NESTING, RecordedHistory,
 };
 
+#[cfg(test)]
+mod joined_logs;
 #[cfg(test)]
 mod tests;

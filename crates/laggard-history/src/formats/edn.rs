@@ -11,13 +11,14 @@ use laggard_support::text::join;
 
 use super::{
     HistoryFormat, RecordedHistory,
+    failure::refuse_failure_field,
     fields::{Field, FieldCensus, Fields},
     ignored::IgnoredParts,
     pair::{EventPairing, HistoryEvent, check_rest, parse_phase},
     place::{Cursor, LineColumn, ParseResult, quoted},
     transaction::refuse_transaction,
 };
-use crate::history::HistoryValue;
+use crate::history::{HistoryOutcome, HistoryValue, Phase};
 
 const FORMAT_HELP: &str = "an event is {:process 0, :type :invoke, :f :read, :value nil}";
 const VECTOR_FIELDS: [Field; 4] = [Field::Process, Field::Type, Field::F, Field::Value];
@@ -59,7 +60,7 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
         }
     }
     census.finish(&mut ignored)?;
-    let operations = pairing.finish();
+    let operations = pairing.finish()?;
     Ok(RecordedHistory {
         ignored: ignored.finish(&operations),
         operations,
@@ -144,12 +145,17 @@ fn event(
         let message = format!("an operation has a name, and this is {}", quoted(function));
         return Err(position.error(message, "the name is a keyword: :f :read"));
     };
+    if kind == Phase::Return(HistoryOutcome::Ok) {
+        refuse_failure_field(&fields)?;
+    }
+    let time = fields.take_time()?;
     census.count(&fields, Field::needed_by(kind, &function));
     Ok(Some(HistoryEvent {
         position,
         process,
         kind,
         function,
+        time,
         key: fields
             .take(Field::Key)
             .filter(|key| *key != HistoryValue::Nil),

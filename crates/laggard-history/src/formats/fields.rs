@@ -3,15 +3,17 @@
 //! An unknown field is usually a remark, which the report names. But if it only ever stands where
 //! a needed field is missing, it may be that field under another name, and the file is refused.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, fmt::Display};
 
+use serde_json::Value;
 use strum::{EnumCount, IntoStaticStr};
 
 use super::{
     ignored::IgnoredParts,
+    moment::Moment,
     place::{LineColumn, ParseResult, quoted},
 };
-use crate::history::{HistoryOutcome, Phase, is_read};
+use crate::history::{HistoryOutcome, HistoryValue, Phase, is_read};
 
 /// Jepsen defines these fields. No verdict needs them, as long as `type` has the outcome.
 const ERRORS: [&str; 2] = ["error", "exception"];
@@ -25,6 +27,7 @@ pub(super) enum Field {
     Key,
     Value,
     Index,
+    Time,
     Result,
     Start,
     End,
@@ -38,6 +41,7 @@ impl Field {
         Self::Key,
         Self::Value,
         Self::Index,
+        Self::Time,
     ];
     pub(super) const OF_OPERATION: &[Self] = &[
         Self::Process,
@@ -46,6 +50,7 @@ impl Field {
         Self::Key,
         Self::Value,
         Self::Index,
+        Self::Time,
         Self::Result,
         Self::Start,
         Self::End,
@@ -62,6 +67,55 @@ impl Field {
             (Phase::Invoke, false) => &[Self::Key, Self::Value],
             (Phase::Return(HistoryOutcome::Ok), true) => &[Self::Value],
             (Phase::Return(_), _) => &[],
+        }
+    }
+}
+
+/// What a time or a remark says, in EDN or in JSON.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) enum Scalar<'a> {
+    /// Nil, or a value with nothing in it.
+    Empty,
+    Flag(bool),
+    Integer(i128),
+    Float(f64),
+    Word(&'a str),
+    Other,
+}
+
+pub(super) trait FieldValue: Display {
+    fn scalar(&self) -> Scalar<'_>;
+}
+
+impl FieldValue for HistoryValue {
+    fn scalar(&self) -> Scalar<'_> {
+        match self {
+            Self::Nil => Scalar::Empty,
+            Self::Bool(flag) => Scalar::Flag(*flag),
+            Self::Integer(number) => Scalar::Integer((*number).into()),
+            Self::Text(text) if text.is_empty() => Scalar::Empty,
+            Self::Number(text) | Self::Text(text) => Scalar::Word(text),
+            Self::Symbol(word) => Scalar::Word(word.trim_start_matches(':')),
+            Self::Tagged(_, inner) => inner.scalar(),
+            Self::List(_) | Self::Set(_) | Self::Map(_) => Scalar::Other,
+        }
+    }
+}
+
+impl FieldValue for Value {
+    fn scalar(&self) -> Scalar<'_> {
+        match self {
+            Self::Null => Scalar::Empty,
+            Self::Bool(flag) => Scalar::Flag(*flag),
+            Self::Number(number) => match number.as_i128() {
+                Some(integer) => Scalar::Integer(integer),
+                None => number.as_f64().map_or(Scalar::Other, Scalar::Float),
+            },
+            Self::String(text) if text.is_empty() => Scalar::Empty,
+            Self::String(text) => Scalar::Word(text),
+            Self::Array(members) if members.is_empty() => Scalar::Empty,
+            Self::Object(fields) if fields.is_empty() => Scalar::Empty,
+            Self::Array(_) | Self::Object(_) => Scalar::Other,
         }
     }
 }
@@ -83,13 +137,14 @@ impl<V> Fields<V> {
         let mut known = [const { None }; Field::COUNT];
         let mut unknown = Vec::new();
         for (name, value) in entries {
-            let is = |wanted: &str| is_called(&name, wanted);
-            if let Some(field) = defined.iter().find(|field| is(field.name())) {
+            let word = name.trim_start_matches(':');
+            let mut fields = defined.iter();
+            if let Some(field) = fields.find(|field| word.eq_ignore_ascii_case(field.name())) {
                 if known[*field as usize].replace(value).is_some() {
                     let message = format!("this has the field {} twice", quoted(&name));
                     return Err(position.error(message, "remove one of them"));
                 }
-            } else if !is("time") {
+            } else {
                 unknown.push((name, value));
             }
         }
@@ -129,6 +184,27 @@ impl<V> Fields<V> {
 
     fn has(&self, field: Field) -> bool {
         self.get(field).is_some() || (field == Field::Value && self.get(Field::Result).is_some())
+    }
+}
+
+impl<V: FieldValue> Fields<V> {
+    /// Returns the time in `field`, or `None` if it is missing or empty.
+    pub(super) fn moment(&self, field: Field) -> ParseResult<Option<Moment>> {
+        self.get(field).map_or(Ok(None), |value| {
+            Moment::read(field.name(), value.scalar(), self.position)
+        })
+    }
+
+    /// Returns the time of an event. Without `time`, a `timestamp` that holds a time is used.
+    pub(super) fn take_time(&mut self) -> ParseResult<Option<Moment>> {
+        if self.get(Field::Time).is_none()
+            && let Some(index) = self.unknown.iter().position(|(name, value)| {
+                is_called(name, "timestamp") && Moment::parse(value.scalar()).is_some()
+            })
+        {
+            self.known[Field::Time as usize] = Some(self.unknown.remove(index).1);
+        }
+        self.moment(Field::Time)
     }
 }
 

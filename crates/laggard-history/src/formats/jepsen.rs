@@ -39,7 +39,7 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
             None => skipped += usize::from(!line.trim().is_empty()),
         }
     }
-    let operations = pairing.finish();
+    let operations = pairing.finish()?;
     Ok(RecordedHistory {
         ignored: ignored.finish(&operations),
         operations,
@@ -129,6 +129,7 @@ fn parse_event(
         key: None,
         value,
         index: None,
+        time: None,
     }))
 }
 

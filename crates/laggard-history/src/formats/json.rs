@@ -3,8 +3,9 @@
 //! "f": "read", "value": null}`, or complete operations, such as `{"process": 0, "f": "write",
 //! "value": 3, "start": 0, "end": 10}`. `result` is the returned value, and `end` is null if the
 //! outcome is unknown. Times may have any unit. Two operations that share an endpoint are
-//! concurrent.
+//! concurrent. A file may also be laggard's own [`export`].
 
+mod export;
 mod objects;
 
 pub(super) use objects::JsonReader;
@@ -13,10 +14,12 @@ use serde_json::Value;
 use super::{
     HistoryFormat, MAX_EVENTS, RecordedHistory,
     edn::client_process,
+    failure::{refuse_certain_failure, refuse_failure_field},
     fields::{Field, FieldCensus, Fields},
     ignored::IgnoredParts,
+    moment::{Moment, ranking},
     pair::{EventPairing, HistoryEvent, parse_phase},
-    place::{HistoryParseError, ParseResult, quoted},
+    place::{HistoryParseError, LineColumn, ParseResult, quoted},
     transaction::refuse_transaction,
 };
 use crate::history::{
@@ -28,12 +31,21 @@ const FORMAT_HELP: &str = r#"an event is {"process": 0, "type": "invoke", "f": "
 pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     let mut pairing = EventPairing::default();
     let mut operations: Vec<RecordedOperation> = Vec::new();
+    let mut spans = Vec::new();
     let mut skipped = 0;
     let mut census = FieldCensus::default();
     let mut objects = JsonReader::new(text);
     // True if the file has complete operations, false if it has events.
     let mut is_complete = None;
     while let Some((position, object)) = objects.next()? {
+        if is_complete.is_none() && export::schema(&object).is_some() {
+            if let Some((next, _)) = objects.next()? {
+                return Err(next.error("something follows the export", "a file holds one history"));
+            }
+            operations = export::read(text, position, object)?;
+            is_complete = Some(true);
+            break;
+        }
         let has_start = object
             .iter()
             .any(|(name, _)| name.eq_ignore_ascii_case(Field::Start.name()));
@@ -50,7 +62,7 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
         } else {
             Field::OF_EVENT
         };
-        let fields = Fields::new(position, defined, object)?;
+        let mut fields = Fields::new(position, defined, object)?;
         let Some(process) = fields.process()? else {
             skipped += 1;
             continue;
@@ -61,7 +73,8 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
             &fields.value(Field::Value)?,
         )?;
         if has_start {
-            let operation = fields.operation(process)?;
+            let (operation, span) = fields.operation(process)?;
+            spans.push(span);
             census.count(&fields, &fields.needed_by(&operation));
             operations.push(operation);
         } else {
@@ -70,8 +83,10 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
             pairing.push(event)?;
         }
     }
-    if is_complete != Some(true) {
-        operations = pairing.finish();
+    if is_complete == Some(true) {
+        set_times(&mut operations, &spans);
+    } else {
+        operations = pairing.finish()?;
     }
     let mut ignored = IgnoredParts::default();
     census.finish(&mut ignored)?;
@@ -85,6 +100,31 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     })
 }
 
+/// The start of a whole operation, and its end if its outcome is known.
+type Span = (Moment, Option<Moment>);
+
+/// Gives each operation the times of its span, or their places in order if any has a fraction or a
+/// sign.
+fn set_times(operations: &mut [RecordedOperation], spans: &[Span]) {
+    let is_whole = |(start, end): &Span| {
+        start.whole().is_some() && end.is_none_or(|end| end.whole().is_some())
+    };
+    let rank = if spans.iter().all(is_whole) {
+        None
+    } else {
+        let times = spans.iter().flat_map(|(start, end)| [Some(*start), *end]);
+        Some(ranking(times.flatten().collect()))
+    };
+    let number = |time: Moment| match &rank {
+        Some(rank) => rank(time),
+        None => time.whole().unwrap_or_default(),
+    };
+    for (operation, (start, end)) in operations.iter_mut().zip(spans) {
+        operation.invoked = number(*start);
+        operation.returned = end.map(number);
+    }
+}
+
 impl Fields<Value> {
     fn error(&self, message: impl Into<String>) -> HistoryParseError {
         self.position.error(message, FORMAT_HELP)
@@ -95,7 +135,7 @@ impl Fields<Value> {
         let process = self
             .get(Field::Process)
             .ok_or_else(|| self.error("this has no \"process\""))?;
-        let process = client_process(&self.to_history_value(process)?);
+        let process = client_process(&to_history_value(process, self.position)?);
         let process = process.ok_or_else(|| self.error("a process is a number or a name"))?;
         let is_nemesis = process
             .trim_start_matches(':')
@@ -118,15 +158,16 @@ impl Fields<Value> {
     }
 
     fn value(&self, field: Field) -> ParseResult<HistoryValue> {
-        self.get(field)
-            .map_or(Ok(HistoryValue::Nil), |value| self.to_history_value(value))
+        self.get(field).map_or(Ok(HistoryValue::Nil), |value| {
+            to_history_value(value, self.position)
+        })
     }
 
     fn key(&self) -> ParseResult<Option<HistoryValue>> {
         Ok(Some(self.value(Field::Key)?).filter(|key| *key != HistoryValue::Nil))
     }
 
-    fn event(&self, process: String) -> ParseResult<HistoryEvent> {
+    fn event(&mut self, process: String) -> ParseResult<HistoryEvent> {
         let kind = self.name(Field::Type)?;
         let kind = parse_phase(&kind).ok_or_else(|| {
             let message = format!("no event has the type {}", quoted(&kind));
@@ -135,7 +176,11 @@ impl Fields<Value> {
                 r#"the types are "invoke", "ok", "fail" and "info""#,
             )
         })?;
+        if kind == Phase::Return(HistoryOutcome::Ok) {
+            refuse_failure_field(self)?;
+        }
         Ok(HistoryEvent {
+            time: self.take_time()?,
             position: self.position,
             process,
             kind,
@@ -146,7 +191,8 @@ impl Fields<Value> {
         })
     }
 
-    fn operation(&self, process: String) -> ParseResult<RecordedOperation> {
+    /// Returns a whole operation, whose times are still to be set from its span.
+    fn operation(&self, process: String) -> ParseResult<(RecordedOperation, Span)> {
         let start = self
             .moment(Field::Start)?
             .ok_or_else(|| self.error("this operation has no \"start\""))?;
@@ -155,15 +201,19 @@ impl Fields<Value> {
             return Err(self.error("this operation ends before it starts"));
         }
         let outcome = if self.get(Field::Type).is_none() {
-            self.refuse_other_outcome()?;
             end.map_or(HistoryOutcome::Unknown, |_| HistoryOutcome::Ok)
         } else if let Some(Phase::Return(outcome)) = parse_phase(&self.name(Field::Type)?) {
             outcome
         } else {
             return Err(self.error(r#"a whole operation has the type "ok", "fail" or "info""#));
         };
-        if outcome == HistoryOutcome::Ok && end.is_none() {
-            return Err(self.error("an operation that is \"ok\" has an \"end\""));
+        if outcome == HistoryOutcome::Ok {
+            if end.is_none() {
+                return Err(self.error("an operation that is \"ok\" has an \"end\""));
+            }
+            refuse_failure_field(self)?;
+        } else if self.get(Field::Type).is_none() {
+            refuse_certain_failure(self)?;
         }
         let function = self.name(Field::F)?;
         let value = self.value(Field::Value)?;
@@ -174,41 +224,24 @@ impl Fields<Value> {
             result if is_read(&function) && result == value => (HistoryValue::Nil, result),
             result => (value, result),
         };
-        Ok(RecordedOperation {
+        let operation = RecordedOperation {
             process,
             function,
             key: self.key()?,
             argument,
             result,
             outcome,
-            invoked: start,
-            returned: if outcome == HistoryOutcome::Unknown {
-                None
-            } else {
-                end
-            },
+            invoked: 0,
+            returned: None,
             lines: SourceLines {
                 invoked: self.position.line,
                 returned: None,
             },
-        })
-    }
-
-    /// Fails if an unknown field says that an operation without a type did not succeed.
-    fn refuse_other_outcome(&self) -> ParseResult<()> {
-        let is_not_ok = |(_, value): &&(String, Value)| {
-            let phase = value.as_str().and_then(parse_phase);
-            phase.is_some_and(|phase| phase != Phase::Return(HistoryOutcome::Ok))
         };
-        self.unknown
-            .iter()
-            .find(is_not_ok)
-            .map_or(Ok(()), |(name, value)| {
-                let message = format!("the field {} is unknown, but says {value}", quoted(name));
-                Err(self
-                    .position
-                    .error(message, r#"the outcome belongs in the field "type""#))
-            })
+        match outcome {
+            HistoryOutcome::Unknown => Ok((operation, (start, None))),
+            HistoryOutcome::Ok | HistoryOutcome::Fail => Ok((operation, (start, end))),
+        }
     }
 
     /// Returns the optional fields whose absence would change what `operation` says.
@@ -222,51 +255,34 @@ impl Fields<Value> {
         }
         needed
     }
+}
 
-    /// Returns the time in `field`, or `None` if it is missing or null.
-    fn moment(&self, field: Field) -> ParseResult<Option<u64>> {
-        match self.get(field) {
-            None | Some(Value::Null) => Ok(None),
-            Some(value) => value.as_u64().map(Some).ok_or_else(|| {
-                self.error(format!(
-                    "{:?} is a whole number, and this is {}",
-                    field.name(),
-                    quoted(value)
-                ))
-            }),
-        }
-    }
-
-    fn to_history_value(&self, value: &Value) -> ParseResult<HistoryValue> {
-        Ok(match value {
-            Value::Null => HistoryValue::Nil,
-            Value::Bool(value) => HistoryValue::Bool(*value),
-            Value::String(text) => HistoryValue::Text(text.clone()),
-            Value::Number(number) => match (number.as_i64(), number.as_f64()) {
-                (Some(number), _) => HistoryValue::Integer(number),
-                (None, Some(float)) if float.abs() < 9_007_199_254_740_992.0 => {
-                    HistoryValue::Number(number.to_string())
-                }
-                _ => {
-                    let message =
-                        format!("JSON may not carry this number exactly: {}", quoted(number));
-                    return Err(self
-                        .position
-                        .error(message, "write it as a text, in quotes"));
-                }
-            },
-            Value::Array(members) => HistoryValue::List(
-                members
-                    .iter()
-                    .map(|member| self.to_history_value(member))
-                    .collect::<Result<_, _>>()?,
-            ),
-            Value::Object(fields) => {
-                let pair = |(name, value): (&String, &Value)| {
-                    Ok((HistoryValue::text(name), self.to_history_value(value)?))
-                };
-                HistoryValue::map(fields.iter().map(pair).collect::<ParseResult<_>>()?)
+fn to_history_value(value: &Value, position: LineColumn) -> ParseResult<HistoryValue> {
+    Ok(match value {
+        Value::Null => HistoryValue::Nil,
+        Value::Bool(value) => HistoryValue::Bool(*value),
+        Value::String(text) => HistoryValue::Text(text.clone()),
+        Value::Number(number) => match (number.as_i64(), number.as_f64()) {
+            (Some(number), _) => HistoryValue::Integer(number),
+            (None, Some(float)) if float.abs() < 9_007_199_254_740_992.0 => {
+                HistoryValue::Number(number.to_string())
             }
-        })
-    }
+            _ => {
+                let message = format!("JSON may not carry this number exactly: {}", quoted(number));
+                return Err(position.error(message, "write it as a text, in quotes"));
+            }
+        },
+        Value::Array(members) => HistoryValue::List(
+            members
+                .iter()
+                .map(|member| to_history_value(member, position))
+                .collect::<Result<_, _>>()?,
+        ),
+        Value::Object(fields) => {
+            let pair = |(name, value): (&String, &Value)| {
+                Ok((HistoryValue::text(name), to_history_value(value, position)?))
+            };
+            HistoryValue::map(fields.iter().map(pair).collect::<ParseResult<_>>()?)
+        }
+    })
 }

@@ -4,7 +4,9 @@
 use std::collections::BTreeMap;
 
 use super::{
+    event_times::{TimedEvent, order_by_time, refuse_reversal},
     ignored::IgnoredParts,
+    moment::Moment,
     place::{LineColumn, ParseResult, quoted},
     recording::MAX_EVENTS,
 };
@@ -20,6 +22,7 @@ pub(super) struct HistoryEvent {
     pub(super) key: Option<HistoryValue>,
     pub(super) value: HistoryValue,
     pub(super) index: Option<i64>,
+    pub(super) time: Option<Moment>,
 }
 
 #[derive(Debug, Default)]
@@ -27,8 +30,11 @@ pub(super) struct EventPairing {
     operations: Vec<RecordedOperation>,
     /// The operation of each process that has not returned.
     open: BTreeMap<String, usize>,
-    events: usize,
+    events: Vec<TimedEvent>,
     last_index: Option<i64>,
+    latest_time: Option<Moment>,
+    /// True if some event has an earlier time than one before it.
+    is_out_of_time: bool,
 }
 
 /// Reads `invoke`, `ok`, `fail` or `info`, in any letter case.
@@ -72,8 +78,7 @@ pub(super) fn check_rest(
 impl EventPairing {
     pub(super) fn push(&mut self, event: HistoryEvent) -> ParseResult<()> {
         let position = event.position;
-        self.events += 1;
-        if self.events > MAX_EVENTS {
+        if self.events.len() >= MAX_EVENTS {
             let message = format!("this history has more than {MAX_EVENTS} events");
             return Err(position.error(message, "judge its keys, or its first part, alone"));
         }
@@ -85,13 +90,29 @@ impl EventPairing {
             return Err(position.error(message, "sort the file by :index"));
         }
         self.last_index = event.index.or(self.last_index);
-        match event.kind {
-            Phase::Invoke => self.invoke(event),
-            Phase::Return(outcome) => self.complete(event, outcome),
+        let (phase, time) = (event.kind, event.time);
+        if time.is_some() {
+            if time < self.latest_time {
+                self.is_out_of_time = true;
+            } else {
+                self.latest_time = time;
+            }
         }
+        let operation = match phase {
+            Phase::Invoke => self.invoke(event)?,
+            Phase::Return(outcome) => self.complete(event, outcome)?,
+        };
+        self.events.push(TimedEvent {
+            position,
+            operation,
+            phase,
+            time,
+        });
+        Ok(())
     }
 
-    fn invoke(&mut self, event: HistoryEvent) -> ParseResult<()> {
+    /// Returns the index of the new operation.
+    fn invoke(&mut self, event: HistoryEvent) -> ParseResult<usize> {
         let HistoryEvent {
             position,
             process,
@@ -118,17 +139,18 @@ impl EventPairing {
             argument: value,
             result: HistoryValue::Nil,
             outcome: HistoryOutcome::Unknown,
-            invoked: self.events as u64,
+            invoked: self.events.len() as u64 + 1,
             returned: None,
             lines: SourceLines {
                 invoked: position.line,
                 returned: None,
             },
         });
-        Ok(())
+        Ok(self.operations.len() - 1)
     }
 
-    fn complete(&mut self, event: HistoryEvent, outcome: HistoryOutcome) -> ParseResult<()> {
+    /// Returns the index of the operation that `event` completes.
+    fn complete(&mut self, event: HistoryEvent, outcome: HistoryOutcome) -> ParseResult<usize> {
         let HistoryEvent {
             position,
             process,
@@ -168,13 +190,21 @@ impl EventPairing {
         operation.outcome = outcome;
         operation.result = value;
         operation.lines.returned = Some(position.line);
-        operation.returned = (outcome != HistoryOutcome::Unknown).then_some(self.events as u64);
-        Ok(())
+        operation.returned =
+            (outcome != HistoryOutcome::Unknown).then_some(self.events.len() as u64 + 1);
+        Ok(open)
     }
 
     /// Returns the operations in the order of their invocation. An operation that has not returned
     /// keeps its unknown outcome.
-    pub(super) fn finish(self) -> Vec<RecordedOperation> {
-        self.operations
+    pub(super) fn finish(mut self) -> ParseResult<Vec<RecordedOperation>> {
+        if self.is_out_of_time {
+            refuse_reversal(&self.events, &self.operations)?;
+            // With an index, the recorder vouches for the order of the lines.
+            if self.last_index.is_none() {
+                order_by_time(&self.events, &mut self.operations);
+            }
+        }
+        Ok(self.operations)
     }
 }

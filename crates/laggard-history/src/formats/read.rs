@@ -5,6 +5,8 @@ use std::borrow::Cow;
 use laggard_support::encoding::decode;
 
 use super::{
+    failure::refuse_failure_result,
+    keys::refuse_split_key,
     place::{LineColumn, ParseResult},
     recording::{HistoryFormat, MAX_BYTES, RecordedHistory},
 };
@@ -17,7 +19,7 @@ pub(super) const GZIP: &[u8] = b"\x1f\x8b";
 ///
 /// # Errors
 ///
-/// Fails if the file is malformed, exceeds a limit, holds transactions, or has no operations.
+/// Fails if the file is malformed, contradicts itself, exceeds a limit, holds transactions, or has no operations.
 pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<RecordedHistory> {
     let text = &*decode_text(bytes)?;
     let format = format.map_or_else(|| detect_format(text), Ok)?;
@@ -35,6 +37,10 @@ pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<Recorded
         return Err(LineColumn { line: 1, column: 1 }
             .error(message, "`--input-format` says how to read it"));
     }
+    recording
+        .operations
+        .iter()
+        .try_for_each(refuse_failure_result)?;
     Ok(recording)
 }
 
@@ -43,20 +49,22 @@ pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<Recorded
 ///
 /// # Errors
 ///
-/// Fails at the first operation that the model does not have.
+/// Fails at the first operation that the model does not have, or if one key seems to have two names.
 pub fn build_history(
     recording: RecordedHistory,
     model: ObjectModel,
     initial: Option<InitialState>,
 ) -> ParseResult<History> {
     let initial = initial.unwrap_or_else(|| model.initial().into());
-    History::new(model, initial, recording.operations).map_err(|error| {
+    let history = History::new(model, initial, recording.operations).map_err(|error| {
         LineColumn {
             line: error.lines.invoked,
             column: 1,
         }
         .error(error.message, &error.help)
-    })
+    })?;
+    refuse_split_key(&history)?;
+    Ok(history)
 }
 
 /// Returns true if `text` is meant as a Jepsen log, even one with mistakes.

@@ -175,11 +175,6 @@ fn whole_operations_have_closed_intervals() {
         (1, 1),
         "ends before it starts",
     );
-    says(
-        "{\"process\": 0, \"f\": \"write\", \"value\": 3, \"start\": -5, \"end\": 4}",
-        (1, 1),
-        "whole number",
-    );
 }
 
 #[test]
@@ -436,8 +431,8 @@ fn an_unknown_field_is_named_unless_it_may_be_a_missing_one() {
         (1, 1),
         "twice",
     );
-    let answered = write(r#""end": 1, "value": 1, "result": false"#);
-    assert_eq!(ignored(&answered), "1: the result `false` of `write`");
+    let answered = write(r#""end": 1, "value": 1, "result": 7"#);
+    assert_eq!(ignored(&answered), "1: the result `7` of `write`");
     let key_as_argument = "0 :invoke :read x\n0 :ok :read 1";
     assert_eq!(ignored(key_as_argument), "1: the argument `x` of a read");
 }
@@ -523,8 +518,6 @@ fn no_mangled_file_makes_a_reader_panic() {
 }
 
 #[test]
-fn an_error_without_a_type_is_named_and_an_event_without_colons_is_refused() {
-    let write = r#"{"process":0,"f":"write","value":1,"start":0,"end":1,"error":"timeout"}"#;
-    assert!(ignored(write).contains("error"), "{}", ignored(write));
+fn an_event_without_colons_is_refused() {
     assert!(refused("0 :invoke :write 1\n0 :ok :write 1\n1 invoke read nil").contains("invoke"));
 }

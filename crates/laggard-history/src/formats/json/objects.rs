@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{
     Deserialize,
-    de::{MapAccess, Visitor},
+    de::{DeserializeOwned, IgnoredAny, MapAccess, Visitor},
 };
 use serde_json::{Deserializer, Value};
 
@@ -89,6 +89,40 @@ impl<'a> JsonReader<'a> {
             None => Err(position.error("an event is missing here", FORMAT_HELP)),
         }
     }
+}
+
+/// Returns where each member of the array `field` begins, in the object that `text` holds.
+pub(super) fn member_positions(text: &str, field: &str) -> Option<Vec<LineColumn>> {
+    let mut cursor = Cursor::new(text);
+    skip_mark(&mut cursor, '{')?;
+    while skip_value::<String>(&mut cursor)? != field {
+        skip_mark(&mut cursor, ':')?;
+        skip_value::<IgnoredAny>(&mut cursor)?;
+        skip_mark(&mut cursor, ',')?;
+    }
+    skip_mark(&mut cursor, ':')?;
+    skip_mark(&mut cursor, '[')?;
+    let mut positions = Vec::new();
+    while skip_mark(&mut cursor, ']').is_none() {
+        positions.push(cursor.position);
+        skip_value::<IgnoredAny>(&mut cursor)?;
+        skip_mark(&mut cursor, ',');
+    }
+    Some(positions)
+}
+
+/// Skips blanks, and then `mark` if it is there.
+fn skip_mark(cursor: &mut Cursor<'_>, mark: char) -> Option<()> {
+    let rest = cursor.rest();
+    cursor.advance(rest.len() - rest.trim_start().len());
+    cursor.skip_char(mark).then_some(())
+}
+
+fn skip_value<T: DeserializeOwned>(cursor: &mut Cursor<'_>) -> Option<T> {
+    let mut values = Deserializer::from_str(cursor.rest()).into_iter();
+    let value = values.next()?.ok()?;
+    cursor.advance(values.byte_offset());
+    Some(value)
 }
 
 /// Converts an error of the JSON parser, whose position is relative to `start`.
