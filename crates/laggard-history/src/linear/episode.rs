@@ -45,7 +45,13 @@ pub(super) fn witness(
             return Some((vec![culprit], Minimality::Proved));
         }
         if matches!(kind, ObjectEncoding::Register { initial } if *initial != saw) {
-            let first = sources.iter().copied().min_by_key(|one| op(one).invoked)?;
+            let mut later = sources;
+            later.sort_by_key(|source| op(source).invoked);
+            // A `cas` that is impossible by itself would be a second violation.
+            let first = later.into_iter().find(|source| {
+                op(source).action.observed_value().is_none()
+                    || attempts.is_violated(problem, &[*source]) == Some(false)
+            })?;
             return Some((vec![culprit, first], Minimality::Proved));
         }
     }
