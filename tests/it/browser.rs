@@ -2,6 +2,7 @@
 
 use std::{env, fs, path::Path};
 
+use laggard::presets::lesson_names;
 use laggard_testkit::missing;
 use serde_json::json;
 use tempfile::NamedTempFile;
@@ -258,4 +259,58 @@ fn the_code_in_the_gallery_can_be_scanned() {
         .decode()
         .expect("a code that can be read");
     assert_eq!(text, "HTTP://192.168.1.5:8080/?code=K7QM");
+}
+
+/// Steps through all frames. Returns those in which something is drawn outside the picture's box, or
+/// in which that box does not fit the window.
+const CROPPED_FRAMES: &str = "(() => {
+  const picture = document.querySelector('#run svg'), room = picture.viewBox.baseVal;
+  return names.filter((name, frame) => {
+    show(frame);
+    const drawn = picture.firstElementChild.getBBox(), box = picture.getBoundingClientRect();
+    // A letter's box is a little larger than its cell.
+    return drawn.x + drawn.width > room.x + room.width + 4 || drawn.y + drawn.height > room.y + room.height + 4
+      || box.left < 0 || box.right > innerWidth || box.height > innerHeight;
+  });
+})()";
+
+#[test]
+#[ignore = "needs Chromium"]
+fn each_frame_of_each_handout_is_whole_on_a_phone_and_on_a_laptop() {
+    let Some(mut browser) = Browser::phone() else {
+        return;
+    };
+    for lesson in lesson_names() {
+        let page = page_file(&laggard(["handout", &lesson, "--format", "html"]).printed());
+        browser.open(&format!("file://{}", page.path().display()));
+        for (width, height) in [(390, 720), (1_280, 720)] {
+            browser.resize(width, height);
+            assert_eq!(
+                browser.run(CROPPED_FRAMES),
+                json!([]),
+                "{lesson} at {width}"
+            );
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn the_line_below_a_picture_does_not_tell_what_its_hidden_card_holds() {
+    let Some(mut browser) = Browser::phone() else {
+        return;
+    };
+    let page = page_file(&laggard(["handout", "conflicts", "--format", "html"]).printed());
+    browser.open(&format!("file://{}", page.path().display()));
+    let lines = browser.run(
+        "[...document.querySelectorAll('.asks')].map(question => {
+          show(at(question));
+          return document.getElementById('happens').textContent;
+        })",
+    );
+    assert!(
+        lines[0].as_str().is_some_and(|line| !line.is_empty()),
+        "{lines}"
+    );
+    assert!(!lines.to_string().contains(" kept "), "{lines}");
 }

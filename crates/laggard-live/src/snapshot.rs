@@ -404,8 +404,11 @@ impl Snapshot {
             .get_or_compute(&self.run, self.focus.key)
     }
 
-    /// Returns the number of lost writes for each key, including forgotten ones.
+    /// Returns the number of lost writes for each key, including forgotten ones. A question hides them.
     pub fn lost_writes(&self) -> Vec<(KeyId, u64)> {
+        if self.script.has_question() {
+            return Vec::new();
+        }
         self.run.ledger().lost_by_key(&self.findings.losses)
     }
 

@@ -54,6 +54,8 @@ struct HandoutPage<'a> {
     /// The name of each moment in URLs.
     names: Vec<String>,
     frames: FrameSequence,
+    /// The line below the moving picture, as a paragraph for each frame in which it changes.
+    lines: String,
     /// The picture below each sentence, as HTML.
     stills: BTreeMap<RunPosition, String>,
     /// The picture of two runs below a sentence that compares them, as HTML.
@@ -66,7 +68,18 @@ impl<'a> HandoutPage<'a> {
         let mut stills = BTreeMap::new();
         let mut light = illustrator(ThemeKind::Light);
         let mut dark = illustrator(ThemeKind::Dark);
+        let (mut lines, mut last_line, mut index) = (String::new(), String::new(), 0);
         content.replay(&moments, |moment, snapshot| {
+            let line = snapshot
+                .shown_events()
+                .last()
+                .map_or_default(|event| escape_xml(&event.text));
+            if line != last_line {
+                // Writing to a String cannot fail.
+                let _ = write!(lines, "<p data-from=\"{index}\">{line}</p>");
+                last_line = line;
+            }
+            index += 1;
             let frame = ThemedFrame {
                 light: light.picture(snapshot),
                 dark: dark.picture(snapshot),
@@ -93,6 +106,7 @@ impl<'a> HandoutPage<'a> {
             names: moment_names(&moments),
             moments,
             frames,
+            lines,
             stills,
             comparisons,
         }
@@ -125,6 +139,7 @@ impl<'a> HandoutPage<'a> {
             ("lesson", self.lesson()),
             ("about", self.about()),
             ("run", run),
+            ("lines", self.lines.clone()),
             ("names", self.names.join(" ")),
             ("clocks", times.join(",")),
             ("marks", self.marks()),
@@ -322,10 +337,7 @@ impl<'a> HandoutPage<'a> {
                 self.names[frame], event.position.time
             );
             let words = escape_xml(&event.text);
-            let _ = write!(
-                text,
-                "\n<tr data-at=\"{frame}\"><td>{link}</td><td>{words}</td></tr>"
-            );
+            let _ = write!(text, "\n<tr><td>{link}</td><td>{words}</td></tr>");
         }
         text += "</table>";
         let hidden = self.content.events.len().saturating_sub(MAX_EVENTS);

@@ -1,5 +1,4 @@
-# never says: is lost
-title: A write that comes back from a binary log is not lost, by the count or by the verdict
+title: A write that comes back from a binary log is not lost
 system: mariadb
 cluster: {replicas: [db1, db2]}
 network: {latency: 1ms}

@@ -70,7 +70,7 @@ fn a_reader_that_has_gone_turns_no_failure_into_a_success() {
         ("check stale.yaml", 1),
         ("judge stale.json --model register", 1),
         ("grade part1 ben.yaml --seed 1", 1),
-        ("find stale.yaml lost_writes --seeds 1..2", 1),
+        ("find unavailable stale.yaml --faults none --runs 2", 1),
         ("sweep stale.yaml --seeds 1..2", 141),
         ("--linear stale.yaml", 141),
         ("why stale.yaml", 0),

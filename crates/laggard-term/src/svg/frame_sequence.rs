@@ -30,6 +30,7 @@ pub struct ThemedFrame {
 /// A sequence to which frames are added in order.
 #[derive(Debug, Default)]
 pub struct FrameSequence {
+    /// The size that has room for each frame.
     size: Size,
     /// The elements, with frame numbers as their times.
     shown: VisibleElements,
@@ -41,7 +42,11 @@ pub struct FrameSequence {
 impl FrameSequence {
     /// Appends `frame` to the sequence.
     pub fn add(&mut self, frame: &ThemedFrame) {
-        self.size = frame.light.area.as_size();
+        let area = frame.light.area;
+        self.size = Size::new(
+            self.size.width.max(area.width),
+            self.size.height.max(area.height),
+        );
         let light = self.record_colours(frame);
         self.shown
             .update(self.count, svg_elements(&light, ThemeKind::Light));

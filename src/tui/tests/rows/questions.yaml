@@ -29,3 +29,8 @@
   steps:
     - {keys: Tab Tab n (3 s), shows: [What does the cache return?], lacks: [stored]}
     - {keys: a Enter (2 s), shows: [stored]}
+
+- rule: a comparison does not count the lost write that a question asks about
+  preset: clock-skew
+  steps:
+    - {keys: 'w n : "branches" Enter Down Enter n (5 s) n', shows: [What will he read now?, this run], lacks: [lost writes]}

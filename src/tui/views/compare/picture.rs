@@ -332,6 +332,10 @@ fn compared_setting(change: &str, this: &Snapshot, other: &Snapshot) -> Option<S
 /// that is zero in both runs is left out, except for stale reads.
 fn key_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
     const MAX_FIGURES: usize = 3;
+    // The number of lost writes could be the answer.
+    if this.script.has_question() {
+        return [Vec::new(), Vec::new()];
+    }
     let mut pairs: Vec<(Figure, Figure)> = figures(this).into_iter().zip(figures(other)).collect();
     pairs.retain(|(here, there)| !here.is_blank || !there.is_blank);
     pairs.shared_sort_by_key(|(here, there)| here == there);

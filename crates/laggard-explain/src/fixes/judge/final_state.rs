@@ -84,11 +84,10 @@ impl Judge<'_> {
         // A server that is still changing its role may come back with another value, and so may a
         // write that only the next primary commits.
         let simulation = self.recovered().run.simulation();
-        let is_uncommitted = |node| {
-            let shown = simulation.committed_state(node, self.problem.key);
-            shown.is_some_and(|shown| shown != *simulation.held(node, self.problem.key))
-        };
-        if !reads.iter().all(has_succeeded) || simulation.member_ids().any(is_uncommitted) {
+        let mut members = simulation.member_ids();
+        let may_fail_over = simulation.settings().primary().is_some()
+            && members.any(|node| simulation.status(node) == NodeStatus::Crashed);
+        if may_fail_over || !reads.iter().all(has_succeeded) {
             reads = reads_after(FAILOVER_TIME);
         }
         let served = reads.iter().filter(|read| has_succeeded(read));

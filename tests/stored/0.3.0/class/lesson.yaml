@@ -1,0 +1,29 @@
+lesson: lesson-quorum
+step: 11
+said: Two replicas acknowledged the write, and two answered Bob. These groups overlap in London. They must overlap if R + W > N (2 + 2 > 3).
+course:
+- lesson-why
+- lesson-replicas
+- lesson-lag
+- lesson-copies
+- lesson-quorum
+- lesson-sessions
+- lesson-conflicts
+- lesson-read-replicas
+- lesson-monotonic
+- lesson-timeouts
+- lesson-cap
+- lesson-histories
+- lesson-redis
+- lesson-cassandra
+- lesson-dynamo
+- lesson-consensus
+- lesson-clocks
+- lesson-merging
+- lesson-levels
+- lesson-retries
+- lesson-gossip
+- lesson-caches
+- lesson-ring
+process: 8490
+page: null
