@@ -3,10 +3,10 @@
 # `laggard lesson caches`: two races that leave an old value in a cache, and what a lease and a TTL do about them.
 
 title: Caches
-about: A cache keeps a copy of a price, and every write deletes that copy. How can the cache still serve an old price?
+about: A cache keeps a copy of a price, and every write deletes that copy. Can the cache still serve an old price?
 lesson:
   minutes: 6
-  predict: when a cache keeps an old value even though every write deletes the entry, and which remedy helps
+  predict: whether a cache can keep an old value if every write deletes the entry, and which remedy helps
   terms: [cache, lease, TTL]
   rule: A fill can put an old value back after a delete. A lease protects against a slow fill, but not against loading from a lagging replica.
   beyond: A TTL only limits how long an old value stays in the cache. To prevent both races, use leases and load from the primary.
@@ -24,12 +24,12 @@ data: {price: 10}
 script:
   - read: {by: ben, key: price}
   - pause: 200ms
-  - say: A cache sits in front of the database. Ben's read misses the cache (1), loads the price from db1 (2) and fills the cache with it (3).
+  - say: A cache sits in front of the database. Ben's read misses the cache, loads the price from db1 and fills the cache with it.
     claim: {cache: price, instance: web1, holds: 10}
   - read: {by: ben, key: price}
   - write: {by: ann, key: price, value: 12}
   - until: converged
-  - say: His next read is a hit (4), so it never reaches db1. Ann then commits a new price (5) and deletes the old price from the cache (6).
+  - say: His next read is a hit, so it never reaches db1. Ann then commits a new price and deletes the old price from the cache.
     claim: {all: [{read: last, returns: 10}, {cache: price, instance: web1, holds: null}, {replica: db1, key: price, holds: 12}]}
   - set: {cache: {on_write: set}}
   - cache: {do: hold, message: invalidation}
@@ -65,7 +65,7 @@ script:
   - until: converged
   - cache: {do: deliver, message: fill}
   - pause: 100ms
-  - say: Now we add leases. On a miss (1), Ben gets a lease for one fill. Ann's delete (4) cancels it, so the cache refuses his slow fill of 15 (5).
+  - say: Now we add leases. On a miss, Ben gets a lease, which permits one fill. Ann's next delete cancels that lease, so his fill is refused.
     claim: {all: [{cache: price, instance: web1, holds: null}, {replica: db1, key: price, holds: 20}]}
   - set: {cache: {load_from: db2}}
   - write: {by: ann, key: price, value: 25}
@@ -85,7 +85,7 @@ script:
   - pause: 200ms
   - read: {by: ben, key: price}
   - pause: 200ms
-  - say: A time to live (TTL) of 10 s now limits how long the cache serves an entry, such as the old 25 that Ben has just loaded from db2.
+  - say: A time to live (TTL) of 10 s now limits how long the cache serves an entry, whether that entry is current or stale.
     claim: {all: [{cache: price, instance: web1, holds: 25}, {replica: db2, key: price, holds: 25}, {replica: db1, key: price, holds: 30}, {read: last, stale: true}]}
   - pause: 11s
     claim: {all: [{cache: price, instance: web1, holds: null}, {replica: db2, key: price, holds: 30}]}

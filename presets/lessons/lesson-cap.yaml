@@ -4,7 +4,7 @@
 # (Gilbert and Lynch 2002; Abadi 2012.)
 
 title: CAP and PACELC
-about: An airline changes a gate while Perth is cut off. What can the store do, and what does consistency cost when the network works?
+about: An airline changes a gate while Perth is cut off. What can the store do, and is consistency free when the network works?
 retells:
   - source: Gilbert and Lynch, Brewer's Conjecture, 2002
     place: theorem 1
@@ -13,7 +13,7 @@ retells:
     example: PACELC
 lesson:
   minutes: 7
-  predict: what a store can do during a partition, and what consistency costs when there is no partition
+  predict: what a store can do during a partition, and whether consistency is free at other times
   terms: [CAP, CP, availability, AP, PACELC]
   rule: During a partition, either some requests fail (CP) or reads may be stale (AP). At other times, a store either waits for other replicas or risks stale reads.
   beyond: Failing requests during a partition is not enough for C. With plain quorums, reads can still go back in time, as "Writes without an OK" shows.

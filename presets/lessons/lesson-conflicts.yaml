@@ -11,7 +11,7 @@ retells:
     differs: It adds a partition.
 lesson:
   minutes: 5
-  predict: which of two concurrent writes survives, and how a wrong clock changes the result
+  predict: which of two concurrent writes survives, and whether a wrong clock matters
   terms: [concurrent, conflict, timestamp, last write wins, lost write]
   rule: With last write wins, only the write with the latest timestamp survives. The other writers get no error. The machines' clocks decide which write is "last".
   beyond: Some stores keep both writes instead, and leave it to the application to merge them.
@@ -39,7 +39,7 @@ script:
   - write: {by: ben, key: list, value: eggs}
   - say: During a partition, Ann sets the list to "milk" and then Ben sets it to "eggs". Neither sees the other's write, so the two are concurrent.
     claim: {all: [{replica: home, key: list, holds: milk}, {replica: shop, key: list, holds: eggs}]}
-  - say: This is a conflict. Each write has a timestamp from its replica's clock, and Ben's is 0.5 s later. Last write wins keeps the later write.
+  - say: This is a conflict. Each write has a timestamp from its replica's clock. The store compares them by a rule called last write wins.
     show: operations
     claim: {all: [{replica: shop, key: list, holds: eggs}, {elapsed: {at_least: 500ms, at_most: 500ms}}]}
   - predict: Both received an OK. Now the partition will end, and the replicas will repair their data. What will Ann get when she reads the list?

@@ -10,7 +10,7 @@ retells:
     example: a majority commits a log
 lesson:
   minutes: 7
-  predict: who gets the last seat during a partition, and why a leader must ask a majority before it answers a read
+  predict: who gets the last seat during a partition, and what a read returns at a leader that is cut off
   terms: [conditional write, consensus, leader, strong read]
   rule: If a majority agrees on the order of all writes, a conditional write sells a seat only once. A read that must not be stale also needs a majority.
   beyond: Each of these requests must wait for other replicas, so it fails on a side of a partition that has no majority.

@@ -56,7 +56,7 @@ script:
     show: replicas
   - write: {by: ann, key: news, value: snow}
   - pause: 4750ms
-  - say: The next write, snow, has reached 63 replicas. The last one, n64, is down (×) and has missed it.
+  - say: The next write, snow, has reached 63 replicas. The last one, n64, is down and has missed it.
     claim: {all: [{replica: n63, key: news, holds: snow}, {replica: n64, key: news, lacks: snow}]}
   - predict: n64 will restart, and nobody will write again. What will n64 hold 2 s later?
     choices: {a: snow, b: rain, c: fog}

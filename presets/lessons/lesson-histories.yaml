@@ -4,7 +4,7 @@
 # (Herlihy and Wing 1990; Lamport 1979; Ahamad et al. 1995; Lipton and Sandberg 1988.)
 
 title: Judge a history
-about: You will see four records of what Ann, Ben and Cleo wrote and read. Could a single copy of the data have given those answers?
+about: You will see records of what Ann, Ben and Cleo wrote and read. Could a single copy of the data have given those answers?
 retells:
   - source: Herlihy and Wing, Linearizability, 1990
     example: histories of a register
@@ -39,7 +39,7 @@ script:
     claim: {read: last, returns: 1}
   - say: A history lists every request and its response. A consistency model says which histories are allowed, and a stronger model allows fewer.
     claim: {replica: rome, key: x, holds: 1}
-  - say: A history is linearizable if a single copy could have given these answers, with each operation taking effect at some moment within its bar.
+  - say: A history is linearizable if a single copy could have given its answers, with each operation taking effect at some moment within its bar.
     claim: {all: [{history: linearizable, keys: [x]}, {read: last, returns: 1}]}
   - say: Sequential consistency ignores real time. One order of all operations must explain every read, and keep each client's own order.
     claim: {all: [{history: sequential, keys: [x]}, {read: last, by: ben, outcome: ok}]}
@@ -49,7 +49,7 @@ script:
   - pause: 200ms
   - read: {by: ben, key: "y"}
     claim: {read: last, returns: 0}
-  - predict: Here is a new history. Ann writes y = 1 and gets an OK. After that, Ben reads y = 0. Which is the strongest model that fits?
+  - predict: In one history, Ann writes y = 1 and gets an OK. After that, Ben reads y = 0. Which is the strongest model that fits?
     choices: {a: linearizable, b: sequential, c: neither}
     note: Some students choose c, because the read is stale. Ask whether anything but real time puts the write before the read.
   - judge:
@@ -69,7 +69,7 @@ script:
     claim: {read: last, returns: 0}
   - read: {by: ben, key: p}
     claim: {read: last, returns: 0}
-  - predict: In a third history, Ann writes p = 1 and then reads q = 0. Meanwhile, Ben writes q = 1 and then reads p = 0. Which is the strongest model that fits?
+  - predict: In another one, Ann writes p = 1 and then reads q = 0. Meanwhile, Ben writes q = 1 and then reads p = 0. Which is the strongest model that fits?
     choices: {a: sequential, b: causal, c: neither}
     note: Many students choose a, because each key alone looks like the previous history. Ask them to put all four operations in one order.
   - judge:

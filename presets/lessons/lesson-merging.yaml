@@ -13,7 +13,7 @@ retells:
     example: the observed-remove set
 lesson:
   minutes: 7
-  predict: the result of merging two counters or two sets, and when a deleted value comes back
+  predict: the result of merging two counters, two sets, or a value and its deletion
   terms: [CRDT, tombstone]
   rule: CRDT replicas with the same updates agree, regardless of how often or in which order they merge. A deletion must be remembered until every replica has it.
   beyond: A merge cannot enforce a limit. Two replicas can each sell the last ticket, and the merged counter then shows -1.
@@ -49,7 +49,7 @@ script:
     claim: {all: [{replica: lima, key: likes, holds: 5}, {replica: oslo, key: likes, holds: 3}]}
   - repair: oslo
   - predict: Lima's count of 2 has not reached Oslo yet. Oslo will now send its count of 3 a second time. What will Ben read after it arrives?
-    choices: {a: 5, b: 8}
+    choices: {a: 5, b: 8, c: 3}
     note: Some choose b, because they imagine a message that says "add 3". The message actually says "my count is 3".
   - pause: 350ms
   - read: {by: ben, key: likes}

@@ -3,7 +3,7 @@
 # `laggard lesson monotonic`: a reader who writes nothing sees time go back (Terry et al. 1994).
 
 title: Monotonic reads
-about: Ben follows a match by reloading the score, and never writes anything. What can go wrong for him?
+about: Ben follows a match by reloading the score, and never writes anything. What can a reload show?
 retells:
   - source: Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994
     example: monotonic reads
@@ -13,7 +13,7 @@ retells:
     differs: It tells another story.
 lesson:
   minutes: 3
-  predict: whether a reload can show an older value than before, and how to prevent that
+  predict: whether read-your-writes keeps a reload from showing an older value
   terms: [monotonic reads]
   rule: With monotonic reads, a session never reads an older value after a newer one. Read-your-writes does not guarantee this.
   beyond: The value may still be stale, because the guarantee covers only what this session has already read.

@@ -3,7 +3,7 @@
 # `laggard lesson read-replicas`: the same reload in a SQL database, where the network is fast and the replica is slow.
 
 title: Read replicas
-about: Ann saves her photo on one PostgreSQL server, and two others answer her reads. Why do those two lag behind?
+about: Ann saves her photo on one PostgreSQL server, and two others answer her reads. When do those two show it?
 lesson:
   minutes: 5
   predict: whether a read replica shows a write that it has received, and what each remedy costs

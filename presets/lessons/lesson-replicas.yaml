@@ -39,7 +39,7 @@ script:
   - isolate: rome
   - write: {by: ann, key: color, value: red}
   - pause: 1s
-  - say: A partition cuts Rome off. Both sides stay available, which means that they answer. Ann writes red, and the message to Rome is dropped (×).
+  - say: A partition cuts Rome off. Both sides stay available, which means that they answer. Ann writes red, and the message to Rome is dropped.
     claim: {all: [{replica: lima, key: color, holds: red}, {replica: rome, key: color, holds: green}]}
   - heal: rome
   - predict: The partition is over. There are no more writes, and this store sends each write only once. What does Cleo read in Rome a day later?

@@ -46,10 +46,10 @@ script:
   - drop_answer: ann
   - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - say: Later, another like takes the counter to 13 and times out. It has a unique ID, called an idempotency key, which every attempt carries.
+  - say: Later, Ann adds another like, and it also times out. It has a unique ID, called an idempotency key, which every attempt carries.
     claim: {replica: ams, key: likes, holds: 13}
   - predict: Amsterdam has counted this like and has stored the idempotency key. What will the counter show after Ann's retry?
-    choices: {a: 13, b: 14}
+    choices: {a: the same count, b: one more}
   - pause: 1200ms
   - until: converged
   - judge: {a: {replica: ams, key: likes, holds: 13}, b: {replica: ams, key: likes, holds: 14}}

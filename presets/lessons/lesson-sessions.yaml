@@ -6,7 +6,7 @@ title: Read your own writes
 about: Ann changes her photo and reloads the page. How can she be sure to see her own change?
 lesson:
   minutes: 5
-  predict: why your own change may be missing after a reload, and which remedy still works when a server fails
+  predict: why your own change may be missing after a reload, and whether a remedy works when a server fails
   terms: [load balancer, session, read your writes, sticky, token]
   rule: Read-your-writes is a guarantee for one session. A sticky session provides it only while its server is up. A token provides it at any server, but the read may wait or fail.
   beyond: The guarantee does not cover other sessions, even those of the same person.
