@@ -29,7 +29,7 @@
   outcome:
     - choice: nothing
       when: {cache: price, holds: null}
-      say: Nothing. Ben loaded the old $old, but Ann's delete came later and kept it out of the cache.
+      say: Nothing. Ben loaded the old $old, but Ann's delete came later, so it either removed the entry or blocked his fill.
     - choice: $old
       when: {cache: price, holds: $old}
       say: The old $old. Ben loaded it before $source.at had applied Ann's write, and the cache accepted his fill after her delete.

@@ -45,7 +45,7 @@
         test: {replica: oslo, key: x, holds: 50}
         rule: No level stops two clients from reading the same value. To read, change and write safely, use a conditional write.
         holds: both changes are kept
-        fails: Ann and Zoe both read 100. Ann subtracts 20 and Zoe subtracts 30, so Zoe's 70 overwrites Ann's change
+        fails: Ann and Zoe both read 100. Ann subtracts 20 and Zoe subtracts 30, but one of the two writes overwrites the other
   ask: N = $n, and any message may be slow. $need.words. What is the lowest write level that is enough?
   least: {setting: $levels, choice: $setting.name, none: no level is enough}
   # In the worst case, the write is slow to reach the replicas that it does not wait for.

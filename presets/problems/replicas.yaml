@@ -30,7 +30,7 @@
   outcome:
     - choice: $n
       when: converged
-      say: All $n hold green. It was sent to $Cut after the partition had ended, so nothing stopped it.
+      say: All $n hold green. It reached $Cut after the partition had ended, because the write or the repair came later than that.
     - choice: $rest.count
       when: {all: [{for: replica, in: $rest, do: {replica: $replica, key: color, holds: green}}]}
       say: Only $rest.count hold green. The partition kept it from $Cut, and nothing has sent it there since.
