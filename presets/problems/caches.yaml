@@ -63,6 +63,7 @@
         - pause: 400ms
     - {for: writer, in: $arrival, do: [cache: {do: deliver, message: invalidation, of: $writer}, pause: 400ms]}
     - read: {by: cleo, key: price}
+      claim: {replica: db1, key: price, holds: $prices.2}
   outcome:
     - choice: $prices.1
       when: {read: last, returns: $prices.1}
@@ -93,7 +94,9 @@
     - write: {by: ann, key: price, value: 12}
     - {at: $(miss)s, read: {by: ben, key: price}}
     - {at: $(first)s, read: {by: cleo, key: price}}
-    - {at: $(second)s, read: {by: dora, key: price}}
+    - at: $(second)s
+      read: {by: dora, key: price}
+      claim: {any: [{stale_reads: 0}, {read: last, by: ben, outcome: stale}]}
   outcome:
     - choice: both
       when: {stale_reads: {at_most: 1}}

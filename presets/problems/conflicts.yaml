@@ -56,7 +56,11 @@
       - {for: writer, in: $writers, do: {read: {by: $writer.name, key: list}}}
       - isolate: shop
       - {for: writer, in: $writers, do: [write: {by: $writer.name, key: list, value: bread+$writer.item}, pause: 500ms]}
-  then: [heal: all, repair: all, until: converged]
+  then:
+    - heal: all
+    - repair: all
+    - until: converged
+      claim: {any: [{lost_writes: 1}, {replica: shop, key: list, siblings: 2}]}
   outcome:
     - for: item
       in: $items

@@ -30,6 +30,12 @@
     - write: {by: ann, key: seat, value: Ann, if_version: last}
     - write: {by: ben, key: seat, value: Ben, if_version: last}
     - pause: 1100ms
+      # If only Ben gets an OK, his side has elected a leader.
+      claim:
+        any:
+          - {write: last, by: ann, outcome: ok}
+          - {write: last, by: ben, outcome: error}
+          - {for: replica, in: $right, do: {primary: $replica}}
   outcome:
     - choice: both
       when: {all: [{write: last, by: ann, outcome: ok}, {write: last, by: ben, outcome: ok}]}

@@ -54,7 +54,7 @@
   then:
     - {for: replica, in: $down, do: [crash: $replica, pause: 300ms]}
     - write: {key: price, value: 12}
-    - pause: 500ms
+    - {pause: 500ms, claim: {any: [{write: last, outcome: ok}, {refused: 1}]}}
   test:
     that: {write: last, outcome: ok}
     holds: A quorum of $setting copies is $(setting / 2 + 1). With $failing down, $(setting - failing) are left, and Ann gets an OK.
@@ -119,6 +119,10 @@
   then:
     - write: {by: ann, key: price, value: 12}
     - until: {write: last, outcome: ok}
+      claim:
+        all:
+          - {for: replica, in: $have, do: {replica: $replica, key: price, holds: 12}}
+          - {for: replica, in: $lack, do: {replica: $replica, key: price, holds: 10}}
     - read: {by: ben, at: $asked, key: price}
   test:
     that: {read: last, stale: true}

@@ -33,6 +33,7 @@
     - {for: replica, in: $slow, do: {set: {link: {from: oslo, to: $replica}, latency: 1500ms}}}
     - write: {by: ann, key: order, value: $item}
     - until: {write: last, outcome: ok}
+      claim: {replica: oslo, key: order, holds: $item}
     - {for: replica, in: $down, do: {restart: $replica}}
     - set: {latency: 200ms, read: $setting}
     - {for: replica, in: $silent, do: {set: {link: {from: $replica, to: $asked.1}, latency: 1500ms}}}

@@ -105,7 +105,7 @@
     - write: {key: news, value: rain}
     - $loss.steps
     - {after: 500ms, restart: $down}
-    - until: settled
+    - {until: settled, claim: {write: last, outcome: ok}}
   outcome:
     - choice: 3
       when: {replica: $down, key: news, holds: rain}

@@ -36,12 +36,13 @@
         data: 100
         reads_at_one: 0
         steps:
-          - read: {by: ann, key: x}
-          - read: {by: zoe, key: x}
+          - {read: {by: ann, key: x}, claim: {read: last, returns: 100}}
+          - {read: {by: zoe, key: x}, claim: {read: last, returns: 100}}
           - write: {by: ann, key: x, value: 80}
           - until: {write: last, outcome: ok}
           - write: {by: zoe, key: x, value: 70}
           - until: converged
+            claim: {any: [{replica: oslo, key: x, holds: 70}, {replica: oslo, key: x, holds: 80}]}
         test: {replica: oslo, key: x, holds: 50}
         rule: No level stops two clients from reading the same value. To read, change and write safely, use a conditional write.
         holds: both changes are kept
@@ -93,6 +94,10 @@
     - {for: replica, in: $lack, do: {set: {link: {from: oslo, to: $replica}, latency: 2s}}}
     - write: {by: ann, key: balance, value: 80}
     - until: {write: last, outcome: ok}
+      claim:
+        all:
+          - {for: replica, in: $have, do: {replica: $replica, key: balance, holds: 80}}
+          - {for: replica, in: $lack, do: {replica: $replica, key: balance, holds: 100}}
     - set: {latency: 200ms}
     - {for: replica, in: $silent, do: {set: {link: {from: $replica, to: $asked.1}, latency: 2s}}}
     - read: {by: zoe, at: $asked.1, key: balance}

@@ -60,6 +60,10 @@
     - {for: replica, in: $lack, do: {partition: {between: [redis1, $replica]}}}
     - write: {key: order, value: tea}
     - until: {write: last, outcome: ok}
+      claim:
+        all:
+          - {for: replica, in: $have, do: {replica: $replica, key: order, holds: tea}}
+          - {for: replica, in: $lack, do: {replica: $replica, key: order, holds: none}}
     - {for: machine, in: $lost, do: [pause: 300ms, destroy: $machine]}
   test:
     that: {any: [{for: machine, in: $left, do: {replica: $machine, key: order, holds: tea}}]}

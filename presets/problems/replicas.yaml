@@ -11,7 +11,8 @@
     events:
       order:
         - {words: Ann writes green in Oslo, step: {write: {key: color, value: green}}}
-        - {words: the partition ends, step: {heal: all}}
+        - words: the partition ends
+          step: {heal: all, claim: {all: [{for: replica, in: $cut, do: {replica: $replica, key: color, holds: blue}}]}}
         - {words: a repair compares the connected replicas, step: {repair: all}}
   ask: >
     N = $n and W = $w. A partition has cut off $Cut. Lost messages are not sent again.
@@ -26,7 +27,13 @@
     data: {color: blue}
     script: [partition: [$rest, $cut]]
   then:
-    - {for: event, in: $events, do: [$event.step, pause: 500ms, until: settled]}
+    - for: event
+      in: $events
+      do:
+        - $event.step
+        - pause: 500ms
+        - until: settled
+          claim: {any: [converged, {all: [{for: replica, in: $cut, do: {replica: $replica, key: color, holds: blue}}]}]}
   outcome:
     - choice: $n
       when: converged

@@ -109,7 +109,9 @@
   then:
     - write: {by: ann, key: price, value: 12}
     - pause: 1100ms
-    - {read: {by: ben, key: price}, show: operations}
+    - read: {by: ben, key: price}
+      show: operations
+      claim: {any: [{read: last, outcome: error}, {read: last, returns: 10}]}
   outcome:
     - choice: both
       when: {timed_out: 0}

@@ -49,6 +49,7 @@
     - set: {write: $setting.w}
     - write: {by: phone, key: photo, value: dog}
     - until: {write: last, outcome: ok}
+      claim: {replica: web1, key: photo, holds: dog}
     - $server.steps
     - read: {by: $reader.name, key: photo}
   test:
