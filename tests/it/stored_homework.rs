@@ -32,6 +32,8 @@ const QUESTIONS: &str = "questions.yaml";
 const CASES: u64 = 4;
 /// The settings of a problem whose words appear only after the answer.
 const FEEDBACK: [&str; 4] = ["say", "rule", "holds", "fails"];
+/// A claim tests a reason, and asks nothing. But the stored digests of these lessons cover theirs.
+const DIGESTED_WITH_CLAIMS: [&str; 4] = ["cassandra", "monotonic", "quorum", "timeouts"];
 
 const KEEP_THE_EARLIER_FILE: &str = "\
 Homework of that version must keep its questions and its marks, so do not edit its folder.
@@ -152,12 +154,12 @@ fn problem_digest(problem: &Problem) -> String {
     format!("{} {}", digest(&lines.join("\n")), problem.title)
 }
 
-fn remove_feedback(value: &mut Value) {
+fn remove_keys(value: &mut Value, keys: &[&str]) {
     match value {
-        Value::Sequence(items) => items.iter_mut().for_each(remove_feedback),
+        Value::Sequence(items) => items.iter_mut().for_each(|item| remove_keys(item, keys)),
         Value::Mapping(map) => {
-            map.retain(|key, _| key.as_str().is_none_or(|key| !FEEDBACK.contains(&key)));
-            map.values_mut().for_each(remove_feedback);
+            map.retain(|key, _| key.as_str().is_none_or(|key| !keys.contains(&key)));
+            map.values_mut().for_each(|item| remove_keys(item, keys));
         }
         _ => {}
     }
@@ -170,7 +172,10 @@ fn current_digests() -> Digests {
         if !problems.is_empty() {
             let name = lesson_name(&preset);
             let mut file: Value = read_yaml(format!("presets/problems/{name}.yaml").as_ref());
-            remove_feedback(&mut file);
+            remove_keys(&mut file, &FEEDBACK);
+            if !DIGESTED_WITH_CLAIMS.contains(&name) {
+                remove_keys(&mut file, &["claim"]);
+            }
             let file = digest(&serde_json::to_string(&file).expect("JSON"));
             digests.insert(name.to_owned(), LessonDigest { file, problems });
         }

@@ -222,8 +222,8 @@ fn each_question_of_the_lesson_on_histories_draws_only_its_own_history() {
         "lesson-histories",
         &[
             ("A history lists", &["At first, x = 0."]),
-            ("a new history", &["At first, y = 0."]),
-            ("a third history", &["At first, p = 0, q = 0."]),
+            ("In one history", &["At first, y = 0."]),
+            ("In another one", &["At first, p = 0, q = 0."]),
             (
                 "the last history",
                 &["At first, post = none, reply = none."],
