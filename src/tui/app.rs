@@ -73,6 +73,9 @@ pub(crate) async fn run(
         app.copy_file = state_folder().map(|folder| folder.join("copied.txt"));
     }
     let status = terminal.run(queries, &mut app).await;
+    if matches!(status, Ok(0)) {
+        app.resumer.record_quit(&app.actor);
+    }
     // These files come first, because a signal leaves the program only a second.
     let mut ending = Ending::after_saving(status, app.saver.unsaved(&app.ui));
 

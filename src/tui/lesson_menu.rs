@@ -1,9 +1,15 @@
-//! The opening menu of `laggard lesson`. It offers to resume the course at its bookmark, or to
-//! begin any lesson. A wrong address of the web page opens the list of presets instead.
+//! The opening menu of `laggard lesson`. It offers to resume an interrupted class, to go on at the
+//! bookmark, or to begin any lesson. A wrong address of the web page opens the list of presets
+//! instead.
 
 use std::path::Path;
 
-use super::state::{ListChoice, ListEntry, ListKind, Ui, preset_entries};
+use laggard_support::text::pluralize;
+
+use super::{
+    keys::Action,
+    state::{ListChoice, ListEntry, ListKind, Ui, preset_entries},
+};
 use crate::{
     course::{
         bookmark::{Bookmark, BookmarkError},
@@ -46,6 +52,15 @@ impl Ui {
         }
         self.open_list(ListKind::Course, entries);
         self
+    }
+
+    /// Puts an interrupted class at the top of the menu of the course, if that is open.
+    pub(super) fn offer_class(&mut self, phones: u64, title: &str) {
+        if let Some(menu) = self.overlay.list_of(ListKind::Course) {
+            let text = format!("the class of {}: {title}", pluralize(phones, "phone"));
+            let entry = ListEntry::new(ListChoice::Action(Action::Resume), "resume", text);
+            menu.entries.insert(0, entry);
+        }
     }
 }
 

@@ -40,6 +40,18 @@ impl Ui {
             }
             return effects;
         }
+        // The user has not opened the menu of the course, so `:` must work as on any first screen.
+        if let Overlay::Choice(ListKind::Course, list) = &self.overlay
+            && !list.is_filtered()
+            && let Some(line) = text.strip_prefix(':')
+        {
+            self.overlay = Overlay::None;
+            let mut effects = self.on_action(Action::Palette, snapshot);
+            if !line.is_empty() {
+                effects.extend(self.type_text(line, snapshot));
+            }
+            return effects;
+        }
         match &mut self.overlay {
             Overlay::Prompt(prompt) => {
                 prompt.insert(text);

@@ -5,7 +5,8 @@ mod screen_state;
 use std::{collections::VecDeque, sync::Arc};
 
 use laggard_live::{
-    ActorHandle, EndedSession, JournalFolder, SavedRun, Snapshot, StatePart, sentences::Refusal,
+    ActorHandle, EndedSession, JournalFolder, SavedRun, Snapshot, StatePart,
+    class::participants::ClassState, sentences::Refusal,
 };
 use screen_state::{SavedScreen, ScreenState};
 
@@ -36,14 +37,22 @@ pub(crate) struct SessionResumer {
 }
 
 impl SessionResumer {
-    /// Offers the last session on the status line, if there is one.
+    /// Offers the last session on the status line, if there is one. The menu of the course offers
+    /// an interrupted class too.
     pub(crate) fn new(folder: Option<&JournalFolder>, ui: &mut Ui) -> Self {
         let last_session = folder.and_then(|folder| folder.last_session(None));
-        if let Some(EndedSession { title, .. }) = &last_session
+        if let Some(session @ EndedSession { title, .. }) = &last_session
             && !ui.exercise.is_active()
         {
             let key = keys::main_key(Action::Resume);
-            let offer = format!("{key} restores the last session");
+            let offer = if ui.options.server.is_some()
+                && let Some(phones) = count_interrupted_phones(session)
+            {
+                ui.offer_class(phones, title);
+                format!("{key} restores the class")
+            } else {
+                format!("{key} restores the last session")
+            };
             ui.status.show(match &ui.status.line {
                 Some(before) => format!("{offer}; {before}"),
                 None => format!("{offer} ({title})"),
@@ -134,6 +143,14 @@ impl SessionResumer {
         self.record_screen_state(ui, actor);
     }
 
+    /// Records that the user has quit, so that the next start does not take this for a crash.
+    pub(crate) fn record_quit(&mut self, actor: &ActorHandle) {
+        if let (Some(state), None) = (&mut self.journaled_state, &self.resuming) {
+            state.is_open = false;
+            actor.keep_state(StatePart::Screen, state);
+        }
+    }
+
     /// Offers a run again if the user has stopped its replay, in which case `snapshot` still has
     /// another scenario.
     fn requeue_cancelled_run(&mut self, snapshot: &Snapshot) {
@@ -165,4 +182,13 @@ impl SessionResumer {
             self.journaled_state = Some(state);
         }
     }
+}
+
+/// Returns the number of phones of a session, if it had any and ended without the user quitting.
+fn count_interrupted_phones(session: &EndedSession) -> Option<u64> {
+    let (saved, _) = session.open().ok()?;
+    let screen: ScreenState = saved.state(StatePart::Screen)?;
+    let class: ClassState = saved.state(StatePart::Class)?;
+    let phones = class.present().count() as u64;
+    (screen.is_open && phones > 0).then_some(phones)
 }

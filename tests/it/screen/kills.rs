@@ -9,7 +9,7 @@ use rand::RngExt as _;
 use rustix::process::Signal;
 
 use super::{
-    Home, Pty, has_frame,
+    Home, Pty, has_frame, quit,
     served::{address, join, request, vote},
     shows,
 };
@@ -202,6 +202,39 @@ fn the_teacher_learns_where_the_phones_of_a_resumed_class_must_go() {
     let mut pty = home.start(&["kills.yaml"]);
     pty.send(":resume\r");
     pty.wait_text("start laggard with --serve");
+}
+
+#[test]
+fn the_first_screen_offers_a_class_back_after_a_kill_but_not_after_a_quit() {
+    const COURSE: [&str; 2] = ["lesson", "--serve=127.0.0.1:0"];
+    const LESSON: [&str; 3] = ["lesson", "timeouts", "--serve=127.0.0.1:0"];
+    let home = Home::new();
+    let (mut pty, address) = open(home.command(&LESSON));
+    let ada = join(&address, "Ada");
+    pty.send("n");
+    pty.wait_text("A partition cuts New York off");
+    pty.send("n");
+    pty.wait_text("Enter reveal");
+    vote(&address, &ada, 0);
+
+    for (arguments, offer, keys) in [
+        (&COURSE[..], "the class of 1 phone", "\r"),
+        (&COURSE, "the class of 1 phone", ":resume\r"),
+        (&LESSON, ":resume restores the class", ":resume\r"),
+    ] {
+        kill(&pty);
+        pty = Pty::start(home.command(arguments), 80, 24);
+        pty.wait_text(offer);
+        pty.send(keys);
+        pty.wait_text("1 of 1 phones have voted");
+    }
+
+    quit(&mut pty);
+    let mut pty = Pty::start(home.command(&COURSE), 80, 24);
+    pty.wait_text("go on");
+    assert!(!pty.look().text().contains("the class of"));
+    pty.send(":resume\r");
+    pty.wait_text("1 of 1 phones have voted");
 }
 
 #[test]

@@ -27,6 +27,8 @@ pub(super) struct ScreenState {
     is_homework: bool,
     /// The addresses at which phones reach the server.
     addresses: Vec<String>,
+    /// True until the user quits, so it stays true after a crash or a signal.
+    pub(super) is_open: bool,
 }
 
 /// The screen of a session that is being resumed.
@@ -53,6 +55,7 @@ impl ScreenState {
             practice_seed: Some(ui.options.practice_seed),
             is_homework: matches!(ui.exercise, Exercise::Homework(_)),
             addresses: addresses(ui).to_vec(),
+            is_open: true,
         }
     }
 
