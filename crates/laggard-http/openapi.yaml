@@ -259,7 +259,7 @@ paths:
       responses: {<<: *any, '200': *done}
   /class:
     get:
-      summary: Everything that a phone shows, whenever it changes (server-sent events).
+      summary: Everything that a phone shows, whenever it changes (server-sent events). An event named `alive` follows three seconds of silence.
       responses: {<<: *any, '200': *events}
     post:
       summary: Reads or writes the key on the screen, or the participant's own key.

@@ -4,3 +4,4 @@ pub(crate) mod chromium;
 pub(crate) mod namespace;
 pub(crate) mod probe;
 pub(crate) mod pty;
+pub(crate) mod relay;

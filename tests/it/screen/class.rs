@@ -13,7 +13,7 @@ use rustix::process::Signal;
 use serde_json::json;
 
 use super::{Home, Pty, Terminal, served};
-use crate::support::{chromium::Browser, namespace::is_inside};
+use crate::support::{chromium::Browser, namespace::is_inside, relay::Relay};
 
 /// A preset in which messages take ten minutes, so every read at the other replica is stale.
 const PRESET: &str = "\
@@ -181,6 +181,60 @@ fn a_phone_with_an_old_code_waits_for_its_class_and_its_vote_counts_after_a_kill
     drop(screen);
 }
 
+#[test]
+#[ignore = "needs Chromium and a network namespace"]
+fn a_phone_notices_that_its_connection_has_died_in_silence_and_catches_up() {
+    if !is_inside(NETWORK) {
+        return;
+    }
+    let Some(mut phone) = Browser::phone() else {
+        return;
+    };
+    let home = Home::new();
+    home.write("class.yaml", PRESET);
+    let mut screen = home.start(&["--serve=lan", "--code", "GREEN7", "class.yaml"]);
+    let relay = Relay::to("10.1.2.3:8080");
+    phone.open(&format!("http://{}/?code=GREEN7", relay.address));
+    joins(&mut phone);
+    phone.wait_text("You have joined.");
+    screen.send("n");
+    phone.wait_text("Oslo has green.");
+
+    // A class in which nothing happens keeps its connection for longer than the page bears silence.
+    let keeps_stream = "(async first => {
+        await new Promise(done => setTimeout(done, SILENCE_MS + 2000));
+        return stream === first;
+    })(stream)";
+    assert_eq!(phone.run(keeps_stream), true);
+    assert_eq!(phone.run("SILENCE_MS < 10000"), true);
+
+    relay.toggle();
+    phone.press("red");
+    phone.wait_text("No connection.");
+    phone.wait_text("Read to see whether the write happened.");
+    let disabled = "document.querySelectorAll('[aria-disabled=true]').length";
+    assert_eq!(phone.run(disabled), 0);
+    phone.press("read");
+    phone.wait_text("not sent");
+    screen.send("n");
+    screen.wait_text("0 of 1 phones have voted");
+
+    relay.toggle();
+    phone.wait_text("The vote is open.");
+    phone.press("blue");
+    phone.wait_text("Your vote for b (blue) is counted.");
+    screen.wait_text("1 of 1 phones have voted");
+
+    // This time nobody touches the phone.
+    relay.toggle();
+    screen.send("\r");
+    phone.wait_text("No connection.");
+    relay.toggle();
+    phone.wait_text("You were right.");
+    phone.press("read");
+    phone.wait_text("read at");
+}
+
 /// This is the experiment of `docs/tutorials/first-class.md`.
 #[test]
 #[ignore = "needs Chromium"]
@@ -219,10 +273,15 @@ fn six_phones_write_on_both_sides_of_a_partition_and_learn_who_has_won() {
     sixth.wait("document.getElementById('value').textContent === 'red'");
 
     screen.send("P");
-    wait_for_place(first, "✗ red won");
+    wait_for_place(first, "✗ It is lost");
     first.wait_text("Every replica now holds red (v3).");
     wait_for_place(third, "✓ It survived");
     wait_for_place(second, "lima");
+    second.press("green");
+    for (phone, verdict) in [(first, "✗ It is lost"), (third, "✓ It survived")] {
+        phone.wait_text("Every replica now holds green (v4).");
+        wait_for_place(phone, verdict);
+    }
 
     // Tokyo alone has no quorum.
     screen.send(":quorum\r3p");

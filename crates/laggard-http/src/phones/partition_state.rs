@@ -1,4 +1,4 @@
-//! What a phone shows of a partition: its side, and after the heal the fate of its last write.
+//! What a phone shows of a partition: its side, and the fate of its write.
 
 use laggard_live::{
     Snapshot,
@@ -7,7 +7,8 @@ use laggard_live::{
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     NodeId,
-    data::{Value, Version},
+    action::KeyOperation,
+    data::{CrdtUpdate, Value, Version},
 };
 use laggard_support::text::compact_value;
 use serde::Serialize;
@@ -23,14 +24,14 @@ pub(super) struct PlaceJson {
     side: Option<usize>,
 }
 
-/// What has become of a write since the last partition healed.
+/// What has become of a write.
 #[derive(Debug, Serialize)]
 pub(super) struct FateJson {
     state: WriteFate,
     /// The participant's write.
     write: VersionJson,
-    /// The values on which the replicas agree.
-    held: Vec<VersionJson>,
+    /// The values on which the replicas agree, or `null` while they differ.
+    held: Option<Vec<VersionJson>>,
     /// Whether the key is a counter or a set, whose value includes many writes.
     merges: bool,
 }
@@ -53,24 +54,43 @@ pub(super) fn place_json(participant: &Participant, snapshot: &Snapshot) -> Plac
     }
 }
 
-/// Returns the fate of a write of the focused key, if a partition has healed since.
-pub(super) fn fate_json(write: &RunOperation, snapshot: &Snapshot) -> Option<FateJson> {
-    let (state, held) = snapshot.fate_after_heal(write)?;
+/// Describes the fate of a write of the focused key.
+pub(super) fn fate_json(
+    write: &RunOperation,
+    state: WriteFate,
+    snapshot: &Snapshot,
+) -> Option<FateJson> {
     let own = &write.accepted.as_ref()?.version;
-    let held = held.versions().iter();
+    let held = match &snapshot.focus.convergence.groups[..] {
+        [(held, _)] => {
+            let values = held.versions().iter().filter(|it| !it.value.is_tombstone());
+            Some(values.map(|it| version_json(it, snapshot)).collect())
+        }
+        _ => None,
+    };
     Some(FateJson {
         state,
         write: VersionJson {
             // The version of an update has the merged value.
-            value: short_text(&write.act.argument()?),
+            value: written_text(&write.act)?,
             ..version_json(own, snapshot)
         },
-        held: held
-            .filter(|version| !version.value.is_tombstone())
-            .map(|version| version_json(version, snapshot))
-            .collect(),
+        held,
         merges: snapshot.view.settings.is_crdt(write.key),
     })
+}
+
+/// Returns what a student taps or types to make `operation`, such as `green` or `-1`. Returns
+/// `None` for a read or a delete.
+pub(super) fn written_text(operation: &KeyOperation) -> Option<String> {
+    let sign = match operation {
+        KeyOperation::Update(CrdtUpdate::Increment(_)) => "+",
+        KeyOperation::Update(CrdtUpdate::Decrement(_) | CrdtUpdate::Remove(_)) => "-",
+        KeyOperation::Update(CrdtUpdate::Add(_))
+        | KeyOperation::Read
+        | KeyOperation::Write { .. } => "",
+    };
+    Some(format!("{sign}{}", short_text(&operation.argument()?)))
 }
 
 fn version_json(version: &Version, snapshot: &Snapshot) -> VersionJson {

@@ -17,7 +17,7 @@ use serde::Serialize;
 
 use super::{
     copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS},
-    partition_state::{FateJson, PlaceJson, fate_json, place_json, short_text},
+    partition_state::{FateJson, PlaceJson, fate_json, place_json, short_text, written_text},
 };
 use crate::{answer, class_guard::phone_access, offers::WriteTarget, service::ClusterService};
 
@@ -60,7 +60,8 @@ pub(super) struct PhoneState<'a> {
     last: Vec<OperationJson>,
     /// The phone's home replica and its side; `null` until the phone has joined.
     place: Option<PlaceJson>,
-    /// What has become of the participant's last write of `key`, if a partition has healed since.
+    /// What has become of the participant's last write of `key` if it is lost, or else of her last
+    /// one before the latest heal.
     fate: Option<FateJson>,
 }
 
@@ -93,7 +94,8 @@ struct QuestionJson<'a> {
 pub(super) struct OperationJson {
     /// The verb of the operation, such as `read` or `write`.
     did: &'static str,
-    /// The value that was written or read. It is empty until a read has succeeded.
+    /// The value that was written or read. An update has its sign, as in `-1`. It is empty until a
+    /// read has succeeded.
     value: String,
     /// The versions that were written or read, such as `v2` or `v2 + v3`.
     version: String,
@@ -112,6 +114,9 @@ pub(super) struct OperationJson {
     /// Whether the operation is on the participant's own key. The field is omitted if not.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     own: bool,
+    /// Whether the screen counts the write as lost. The field is omitted if not.
+    #[serde(rename = "lost", skip_serializing_if = "std::ops::Not::not")]
+    is_lost: bool,
 }
 
 /// Returns the state of the phone of `participant`, or of a phone that has not joined.
@@ -138,9 +143,10 @@ pub(super) fn phone_state<'a>(
         Some(participant) if !class.shows_names(&snapshot.scenario) => Some(participant.number),
         _ => None,
     };
-    let last_write = participant.and_then(|participant| {
-        operations_in_run(participant, snapshot)
-            .find(|operation| operation.key == key && operation.accepted.is_some())
+    let verdict = participant.and_then(|participant| {
+        let writes = operations_in_run(participant, snapshot)
+            .filter(|operation| operation.key == key && operation.accepted.is_some());
+        participant.verdict(writes, class, snapshot)
     });
     PhoneState {
         title: snapshot.scenario.title.clone(),
@@ -161,7 +167,7 @@ pub(super) fn phone_state<'a>(
             latest_operations(participant, class, snapshot, copied)
         }),
         place: participant.map(|participant| place_json(participant, snapshot)),
-        fate: last_write.and_then(|write| fate_json(write, snapshot)),
+        fate: verdict.and_then(|(write, fate)| fate_json(write, fate, snapshot)),
     }
 }
 
@@ -228,10 +234,11 @@ fn latest_operations(
 ) -> Vec<OperationJson> {
     let own = operations_in_run(participant, snapshot).take(MAX_OPERATIONS);
     let own = own.map(|operation| {
-        (
-            operation.invoked.time(),
-            operation_json(operation, snapshot, class.revealed),
-        )
+        let json = OperationJson {
+            is_lost: snapshot.counts_as_lost(operation),
+            ..operation_json(operation, snapshot, class.revealed)
+        };
+        (operation.invoked.time(), json)
     });
     let mut all: Vec<(SimTime, OperationJson)> = own.collect();
 
@@ -309,6 +316,7 @@ fn operation_json(
             .map(|problem| problem.detail),
         truth,
         own: false,
+        is_lost: false,
     }
 }
 
@@ -321,8 +329,8 @@ fn has_succeeded(operation: &RunOperation) -> bool {
 
 /// Returns the value that an operation wrote or read. It is empty until a read has succeeded.
 fn value_text(operation: &RunOperation) -> String {
-    if let Some(value) = operation.act.argument() {
-        return short_text(&value);
+    if let Some(text) = written_text(&operation.act) {
+        return text;
     }
     if !has_succeeded(operation) {
         return String::new();

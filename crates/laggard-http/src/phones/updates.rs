@@ -26,6 +26,10 @@ const MIN_INTERVAL: Duration = Duration::from_millis(100);
 /// Each open page lengthens that time by this much, because its state has to be computed again.
 const INTERVAL_PER_PAGE: Duration = Duration::from_millis(1);
 
+/// A stream without news says this often that it is alive. `SILENCE_MS` in the page must be more
+/// than twice as long.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(3);
+
 /// The stream of one open page.
 struct PageStream {
     service: Arc<ClusterService>,
@@ -55,7 +59,10 @@ pub(crate) async fn follow(
         let event = page.next_state().await?;
         Some((Ok(event), page))
     });
-    Sse::new(states).keep_alive(KeepAlive::default())
+    // A browser shows a script neither a comment nor an event without data.
+    let heartbeat = Event::default().event("alive").data("{}");
+    let keep_alive = KeepAlive::new().interval(HEARTBEAT_INTERVAL);
+    Sse::new(states).keep_alive(keep_alive.event(heartbeat))
 }
 
 /// Tells the open pages that the run or one of its copies has changed, until the task is dropped.

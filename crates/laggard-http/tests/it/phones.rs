@@ -1,6 +1,7 @@
 //! Tests that a class cannot change a scripted run. Phones read and write through every endpoint at
 //! every prompt, and the run stays the same. Nothing that a student types reaches the run either.
 
+mod fates;
 mod sides;
 
 use std::{
@@ -148,12 +149,18 @@ impl Class {
             let lines = Arc::clone(&lines);
             let next = self.runtime.spawn_blocking(move || {
                 let mut lines = lines.lock().expect("no panic");
-                // The server sends an empty comment after 15 s without a state.
-                let mut lines = lines
-                    .by_ref()
-                    .map_while(Result::ok)
-                    .take_while(|line| line != ":");
-                lines.find_map(|line| serde_json::from_str(line.strip_prefix("data:")?).ok())
+                let mut lines = lines.by_ref().map_while(Result::ok);
+                // The server sends a heartbeat after 3 s without a state.
+                let mut heartbeats = 0;
+                while heartbeats < 5 {
+                    let line = lines.next()?;
+                    match line.strip_prefix("data: ") {
+                        Some("{}") => heartbeats += 1,
+                        Some(state) => return serde_json::from_str(state).ok(),
+                        None => {}
+                    }
+                }
+                None
             });
             self.runtime
                 .block_on(next)

@@ -1,59 +1,219 @@
-//! What has become of a phone's write once a partition has healed.
+//! What has become of a phone's write.
 //!
-//! The fate is read from what the replicas hold now. The ledger keeps only a few settled writes of
-//! a key, and a class makes more.
+//! The ledger decides whether a write is lost or overwritten, so the phones agree with the screen.
+//! It has records of only a few settled writes of a key, and a class makes more. For the others,
+//! its log of anomalies and the replicas answer.
 
-use laggard_run::check::run_history::{FaultKind, RunOperation};
-use laggard_sim::{RunPosition, data::KeyState};
+use std::sync::{Mutex, PoisonError};
+
+use laggard_run::check::{
+    WriteRecord,
+    run_history::{FaultKind, RunOperation},
+};
+use laggard_sim::{
+    OperationId, OperationOutcome, RunPosition,
+    data::{KeyState, Version},
+};
 use serde::Serialize;
 
+use super::participants::{ClassState, Participant};
 use crate::snapshot::Snapshot;
 
-/// What has become of a write that was made before the end of a partition.
+/// The verdict that a phone gives on its write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WriteFate {
-    /// The replicas do not agree yet.
+    /// The write still exists, but not on every replica.
     Undecided,
-    /// Every replica shows the write, alone, as a sibling or merged with others.
+    /// The replicas show the write, alone, as a sibling or merged with others.
     Survived,
-    /// The replicas agree on a state from before the heal, which does not show the write.
+    /// The replicas keep the write as a conflict, and show another one.
+    Hidden,
+    /// A later write was made on top of it, which is no loss.
+    Overwritten,
+    /// The write is one of those that the screen counts as lost.
     Lost,
-    /// The replicas show a write that was made after the heal.
-    Replaced,
+    /// The write is gone. It was never acknowledged, so that is no loss.
+    Unconfirmed,
+}
+
+/// The last settled verdict that a phone has been told.
+#[derive(Debug, Default)]
+pub(super) struct ToldFate(Mutex<Option<SettledFate>>);
+
+#[derive(Debug, Clone, Copy)]
+struct SettledFate {
+    write: WriteInRun,
+    since: RunPosition,
+    fate: WriteFate,
+}
+
+/// Identifies a write. After an undo or in another run, its id may belong to another one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct WriteInRun {
+    run_version: u64,
+    generation: u64,
+    op: OperationId,
+}
+
+impl Participant {
+    /// Chooses the write on which the phone gives its verdict, and returns both. That is the last
+    /// write if it is lost, or else the last one before the latest heal. `writes` are the
+    /// participant's accepted writes of the focused key, the newest first.
+    ///
+    /// A settled verdict stays when others write, unless the screen then counts the write as lost.
+    /// A question hides the verdict, which could give its answer away.
+    pub fn verdict<'a>(
+        &self,
+        writes: impl Iterator<Item = &'a RunOperation>,
+        class: &ClassState,
+        snapshot: &Snapshot,
+    ) -> Option<(&'a RunOperation, WriteFate)> {
+        if snapshot.script.has_question() {
+            return None;
+        }
+        let mut writes = writes.peekable();
+        let lost = writes.next_if(|last| snapshot.counts_as_lost(last));
+        let write = lost.or_else(|| {
+            let heal = snapshot.last_heal()?;
+            writes.find(|write| write.all_accepted().iter().any(|it| it.position <= heal))
+        })?;
+        let id = WriteInRun {
+            run_version: class.run_version,
+            generation: snapshot.run.generation(),
+            op: write.op,
+        };
+        let fate = self
+            .told_fate
+            .settle(id, snapshot.view.position, snapshot.fate(write))?;
+        Some((write, fate))
+    }
+}
+
+impl ToldFate {
+    /// Returns the verdict to tell at `now`, given the `present` one, and remembers it.
+    fn settle(
+        &self,
+        write: WriteInRun,
+        now: RunPosition,
+        present: Option<WriteFate>,
+    ) -> Option<WriteFate> {
+        let mut told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let earlier = told.filter(|told| told.write == write && told.since <= now);
+        match (earlier.map(|told| told.fate), present) {
+            (earlier, None) => earlier,
+            // Only the ledger makes a write lost, or brings it back.
+            (Some(earlier), Some(fate))
+                if (earlier == WriteFate::Lost) == (fate == WriteFate::Lost) =>
+            {
+                Some(earlier)
+            }
+            (_, Some(fate)) => {
+                // A hint that nobody has used may yet bring an unconfirmed write.
+                if !matches!(fate, WriteFate::Undecided | WriteFate::Unconfirmed) {
+                    *told = Some(SettledFate {
+                        write,
+                        since: now,
+                        fate,
+                    });
+                }
+                Some(fate)
+            }
+        }
+    }
 }
 
 impl Snapshot {
-    /// Returns the fate of a write of the focused key, and the state on which the replicas agree.
-    /// That state is empty while the fate is undecided.
-    ///
-    /// Returns `None` during a partition, if no partition has healed since a replica accepted the
-    /// write, and during a question, whose answer the fate could give away.
-    pub fn fate_after_heal(&self, write: &RunOperation) -> Option<(WriteFate, &KeyState)> {
-        if self.script.has_question() || self.view.walls().next().is_some() {
-            return None;
-        }
-        let attempts = write.all_accepted();
-        let heal = self.last_heal()?;
-        if attempts.first()?.position > heal {
-            return None;
-        }
-
-        let is_in_flight = attempts.iter().any(|attempt| {
-            let (ledger, simulation) = (self.run.ledger(), self.run.simulation());
-            ledger.is_only_on_its_way(write.key, attempt.version.id, simulation)
-        });
-        let ([(held, _)], false) = (&self.focus.convergence.groups[..], is_in_flight) else {
-            return Some((WriteFate::Undecided, &KeyState::Empty));
+    /// Returns true if `write` is one of the [lost writes](Self::lost_writes). A question hides
+    /// that.
+    pub fn counts_as_lost(&self, write: &RunOperation) -> bool {
+        let Some(version) = acknowledged_version(write) else {
+            return false;
         };
-        let fate = if attempts.iter().any(|attempt| held.shows(&attempt.version)) {
-            WriteFate::Survived
-        } else if self.has_write_since(held, heal) {
-            WriteFate::Replaced
+        let simulation = self.run.simulation();
+        let conflicts = simulation.settings().conflict_resolution(write.key);
+        if self.script.has_question() {
+            false
+        } else if self.record_of(version).is_some() {
+            self.is_lost(version.id)
+        } else if conflicts.uses_log_order() || simulation.settings().is_crdt(write.key) {
+            // Such a write lives on in its successors, and can be lost with them at any time.
+            let mut states = (simulation.node_ids()).map(|node| simulation.held(node, write.key));
+            !states.any(|held| held.reflects(version, conflicts))
         } else {
-            WriteFate::Lost
+            self.logged_losses()
+                .any(|loss| loss.write == Some(version.id))
+        }
+    }
+
+    /// Returns the present fate of a write of the focused key, or `None` if the ledger no longer
+    /// knows it.
+    fn fate(&self, write: &RunOperation) -> Option<WriteFate> {
+        if self.counts_as_lost(write) {
+            return Some(WriteFate::Lost);
+        }
+        let acknowledged = acknowledged_version(write);
+        let version = acknowledged.or_else(|| Some(&write.accepted.as_ref()?.version))?;
+        let (ledger, simulation) = (self.run.ledger(), self.run.simulation());
+        let conflicts = simulation.settings().conflict_resolution(write.key);
+        let is_crdt = simulation.settings().is_crdt(write.key);
+        let record = self.record_of(version);
+
+        // A log can still be rolled back until every replica has it.
+        let is_overwritten = !is_crdt
+            && record.is_some_and(|record| record.superseded)
+            && (!conflicts.uses_log_order()
+                || self.is_settled(|held| held.reflects(version, conflicts)));
+        let may_spread = || {
+            let mut states = (simulation.node_ids()).map(|node| simulation.held(node, write.key));
+            states.any(|held| held.contains(version))
+                || ledger.is_only_on_its_way(write.key, version.id, simulation)
         };
-        Some((fate, held))
+        Some(if is_overwritten {
+            WriteFate::Overwritten
+        } else if self.is_settled(|held| held.shows(version)) {
+            WriteFate::Survived
+        } else if self.is_settled(|held| held.contains(version) && !held.shows(version)) {
+            WriteFate::Hidden
+        } else if write.answer.is_none() || may_spread() {
+            WriteFate::Undecided
+        } else if acknowledged.is_none() {
+            WriteFate::Unconfirmed
+        } else if record.is_some() {
+            WriteFate::Undecided
+        } else if self.has_anomalies_since(write.invoked.position) {
+            // The ledger forgets only a write that is overwritten, or whose loss it has logged.
+            WriteFate::Overwritten
+        } else {
+            return None;
+        })
+    }
+
+    fn record_of(&self, version: &Version) -> Option<&WriteRecord> {
+        self.run.ledger().record(version.key, version.id)
+    }
+
+    /// Returns true if `holds` is true for the focused key at every running replica, and no replica
+    /// that is down has a write that could change this.
+    fn is_settled(&self, holds: impl Fn(&KeyState) -> bool) -> bool {
+        let (key, simulation) = (self.focus.key, self.run.simulation());
+        let conflicts = simulation.settings().conflict_resolution(key);
+        let groups = &self.focus.convergence.groups;
+        let Some((agreed, _)) = groups.iter().find(|(held, _)| holds(held)) else {
+            return false;
+        };
+        groups.iter().all(|(held, nodes)| {
+            let mut versions = held.all_versions().iter();
+            holds(held)
+                || (!nodes.iter().any(|node| self.view.is_up(*node))
+                    && versions.all(|version| agreed.reflects(version, conflicts)))
+        })
+    }
+
+    /// Returns true if the log still has every anomaly after `start`.
+    fn has_anomalies_since(&self, start: RunPosition) -> bool {
+        let oldest = self.run.ledger().anomalies().iter().next();
+        oldest.is_none_or(|oldest| oldest.number == Some(1) || oldest.position <= start)
     }
 
     /// Returns the position at which a wall last fell.
@@ -68,13 +228,15 @@ impl Snapshot {
             .find(|fault| matches!(fault.kind, FaultKind::Healed { id, .. } if was_wall(id)))?;
         Some(heal.position.position)
     }
+}
 
-    /// Returns true if `held` has a write that was requested after `start`.
-    fn has_write_since(&self, held: &KeyState, start: RunPosition) -> bool {
-        let newest_first = self.operations.operations.iter().rev();
-        newest_first
-            .take_while(|operation| operation.invoked.position > start)
-            .flat_map(RunOperation::all_accepted)
-            .any(|accepted| held.contains_id(accepted.version.id))
-    }
+/// Returns the version of the attempt that the client was told had succeeded.
+fn acknowledged_version(write: &RunOperation) -> Option<&Version> {
+    let (OperationOutcome::Written(id) | OperationOutcome::Waited { write: id, .. }) =
+        write.answer.as_ref()?
+    else {
+        return None;
+    };
+    let mut versions = write.all_accepted().iter().map(|it| &*it.version);
+    versions.find(|version| version.id == *id)
 }

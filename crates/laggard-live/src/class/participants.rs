@@ -35,6 +35,8 @@ use tokio::sync::watch;
 use voting::EarlierRound;
 pub use voting::{AnswerState, ClassQuestion, QuestionPlace, RoundId, RoundResult, VoteKind};
 
+use super::fate::ToldFate;
+
 /// Limits the list of participants, which includes removed ones. At this length, each new
 /// participant replaces the oldest removed one.
 const MAX_REMEMBERED: usize = 2 * MAX_CLIENTS;
@@ -143,6 +145,8 @@ pub struct Participant {
     /// has the replica of each, so a replay does not need it.
     #[serde(skip)]
     turns: Arc<AtomicUsize>,
+    #[serde(skip)]
+    pub(super) told_fate: Arc<ToldFate>,
 }
 
 /// The clients of the cluster that belong to one participant.
@@ -456,6 +460,7 @@ impl ClassState {
             address,
             has_joined_this_process: true,
             turns: Arc::default(),
+            told_fate: Arc::default(),
         });
         Ok(name)
     }

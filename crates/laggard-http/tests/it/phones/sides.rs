@@ -47,42 +47,42 @@ const LEVELS: [ConsistencyLevel; 4] = [
 
 impl Class {
     /// Gives commands, which the cluster may refuse.
-    fn command(&self, commands: Vec<Command>) {
+    pub(super) fn command(&self, commands: Vec<Command>) {
         let given = self.handle.command(commands, CommandSource::Program);
         drop(self.runtime.block_on(given));
     }
 
-    fn wait(&self, span: SimDuration) {
+    pub(super) fn wait(&self, span: SimDuration) {
         let waited = self.runtime.block_on(self.handle.clone().wait(span));
         waited.expect("no flood");
     }
 
-    fn snapshot(&self) -> Arc<Snapshot> {
+    pub(super) fn snapshot(&self) -> Arc<Snapshot> {
         self.request(LaboratoryRequest::Frame)
     }
 
     /// Returns the present state of a phone.
-    fn state(&self, phone: usize) -> Value {
+    pub(super) fn state(&self, phone: usize) -> Value {
         self.snapshot();
         self.follow(&self.phones[phone].1)()
     }
 
     /// Sends what the page sends, and returns the status and the JSON of the response.
-    fn tap(&self, phone: usize, body: &Value) -> (u16, Value) {
+    pub(super) fn tap(&self, phone: usize, body: &Value) -> (u16, Value) {
         let (status, text) = self.ask("POST /class", &self.phones[phone].1, &body.to_string());
         (status, serde_json::from_str(&text).expect("JSON"))
     }
 
-    fn write(&self, phone: usize, value: &str) -> u16 {
+    pub(super) fn write(&self, phone: usize, value: &str) -> u16 {
         self.tap(phone, &json!({"write": value})).0
     }
 
-    fn isolate(&self, node: u16) {
+    pub(super) fn isolate(&self, node: u16) {
         let shape = PartitionShape::Isolate(NodeId(node));
         self.command(vec![Command::partition(shape)]);
     }
 
-    fn heal(&self) {
+    pub(super) fn heal(&self) {
         self.command(vec![Command::Heal(HealTarget::All)]);
     }
 }
@@ -92,7 +92,7 @@ fn sides_of_cards(snapshot: &Snapshot) -> Vec<Vec<NodeId>> {
     snapshot.sides()
 }
 
-fn draw_cluster(seed: u64, rng: &mut StdRng) -> Scenario {
+pub(super) fn draw_cluster(seed: u64, rng: &mut StdRng) -> Scenario {
     let cluster = if seed.is_multiple_of(2) {
         let replicas = rng.random_range(2..=12);
         let copies = rng.random_range(2..=replicas);
@@ -112,7 +112,7 @@ fn draw_cluster(seed: u64, rng: &mut StdRng) -> Scenario {
     }
 }
 
-fn draw_change(snapshot: &Snapshot, rng: &mut StdRng) -> Vec<Command> {
+pub(super) fn draw_change(snapshot: &Snapshot, rng: &mut StdRng) -> Vec<Command> {
     let simulation = snapshot.run().simulation();
     let mut nodes = snapshot.present_replicas();
     nodes.shuffle(rng);
@@ -248,7 +248,7 @@ fn phones_have_the_sides_of_the_cards_and_an_available_side_serves_them() {
 }
 
 /// Returns three cities that repair their data after a heal. They read at level ONE.
-fn cities(write_level: &str, conflicts: &str, data: &str) -> Scenario {
+pub(super) fn cities(write_level: &str, conflicts: &str, data: &str) -> Scenario {
     scenario(&format!(
         "{{title: T, cluster: {{replicas: [oslo, lima, tokyo], conflicts: {conflicts}, replication: \
          {{leaderless: {{n: 3, write: {write_level}, read: one, anti_entropy: after_fault}}}}}}, \
@@ -256,7 +256,7 @@ fn cities(write_level: &str, conflicts: &str, data: &str) -> Scenario {
     ))
 }
 
-const SIX: [&str; 6] = ["ada", "ben", "cyn", "dan", "eva", "fay"];
+pub(super) const SIX: [&str; 6] = ["ada", "ben", "cyn", "dan", "eva", "fay"];
 
 #[test]
 fn homes_are_spread_evenly_and_only_those_at_a_replica_that_leaves_move() {
@@ -337,82 +337,4 @@ fn an_open_page_learns_of_the_partition_a_timeout_and_the_end_of_the_class() {
     while at_ada()["last"][0]["failure"] != "TIMEOUT 1/2" {}
     class.classroom.end();
     while at_ada()["ended"] != true {}
-}
-
-/// Returns the fate of a phone's write, and the values that the replicas hold.
-fn fate(class: &Class, phone: usize) -> String {
-    let fate = &class.state(phone)["fate"];
-    let held = fate["held"].as_array().into_iter().flatten();
-    let words = [&fate["state"]]
-        .into_iter()
-        .chain(held.map(|it| &it["value"]));
-    words
-        .filter_map(Value::as_str)
-        .collect::<Vec<_>>()
-        .join(" ")
-}
-
-#[test]
-fn after_the_heal_a_phone_learns_whether_its_write_has_survived() {
-    let cases = [
-        (
-            "last write wins",
-            (
-                cities("one", "last_write_wins", "blue"),
-                ["green", "red"],
-                ["lost red", "survived red"],
-            ),
-        ),
-        (
-            "siblings",
-            (
-                cities("one", "siblings", "blue"),
-                ["green", "red"],
-                ["survived green red"; 2],
-            ),
-        ),
-        (
-            "counter",
-            (
-                cities("one", "last_write_wins", "{counter: 0}"),
-                ["+1", "+1"],
-                ["survived 2"; 2],
-            ),
-        ),
-    ];
-    for (policy, (scenario, values, wanted)) in cases {
-        let class = Class::unpaused(&scenario, &SIX[..3]);
-        let fates = || [0, 1].map(|phone| fate(&class, phone));
-        class.isolate(0);
-        for (phone, value) in values.into_iter().enumerate() {
-            assert_eq!(class.write(phone, value), 200);
-            class.wait(SimDuration::secs(2));
-        }
-        assert_eq!(fates(), ["", ""], "{policy}");
-        class.heal();
-        assert_eq!(fates(), ["undecided"; 2], "{policy}");
-        class.wait(SimDuration::secs(30));
-        assert_eq!(fates(), wanted, "{policy}");
-        assert_eq!(fate(&class, 2), "", "{policy}: Cyn has not written");
-
-        class.request(LaboratoryRequest::Undo);
-        assert_eq!(fates(), ["", ""], "{policy}: the heal is undone");
-    }
-}
-
-#[test]
-fn a_write_after_the_heal_is_not_called_the_winner_and_a_question_hides_the_fate() {
-    let text = "{title: T, phones: offered, cluster: {replicas: [oslo, lima]}, data: {color: blue}, script: [{say: One.}, \
-                {predict: 'What?', choices: {a: red, b: green}}, {read: {key: color}, answer: b}]}";
-    let class = Class::unpaused(&scenario(text), &SIX[..2]);
-    class.run_to(1);
-    class.isolate(0);
-    class.write(0, "red");
-    class.heal();
-    class.wait(SimDuration::secs(5));
-    assert_eq!(class.write(1, "green"), 200);
-    class.wait(SimDuration::secs(5));
-    assert_eq!([fate(&class, 0), fate(&class, 1)], ["replaced green", ""]);
-    assert!(class.run_to(2).script.has_question());
-    assert_eq!(fate(&class, 0), "");
 }
