@@ -18,6 +18,8 @@ const TOUCH_KEYS = [
   ["view", action("next-view")], ["↑", "\x1b[A"], ["↓", "\x1b[B"], ["Enter", "\r"],
   ["Esc", "\x1b"], ["link", action("copy-command")], ["help", action("help")], ["type", null],
 ];
+// In a homework, these take the place of the touch keys that they name.
+const HOMEWORK_KEYS = { undo: ["back", action("tell-back")], link: ["file", action("save")] };
 
 // The touch keys for `laggard play`.
 const GAME_KEYS = [["↑", "\x1b[A"], ["↓", "\x1b[B"], ["←", "\x1b[D"], ["→", "\x1b[C"], ["Enter", "\r"], ["undo", "u"], ["hint", "h"], ["levels", "\x1b"]];
@@ -28,8 +30,8 @@ const ESCAPE_KEY = "\x1b[27;1u";
 const CONTROL_KEYS = { backspace: 8, left: 37, right: 39, h: 72, o: 79, u: 85, w: 87, y: 89 };
 // The program uses Tab, so this key leads from its screen to the links.
 const LEAVE_KEY = "F2";
-// `src/tui/game/progress_in_page.rs` sends the solved levels in this escape sequence.
-const PROGRESS = { sequence: 7000, item: "laggard-progress" };
+// The hidden file of `src/tui/game/progress_file.rs` has an item of its own, so no homework displaces it.
+const PROGRESS = { file: ".play.json", item: "laggard-progress" };
 // The program keeps the answers of each homework in a hidden file. The latest ones are stored.
 const HIDDEN_FILES = { item: "laggard-files", limit: 20 };
 
@@ -38,6 +40,7 @@ const element = (name, properties) => Object.assign(document.createElement(name)
 const encode = (text) => new TextEncoder().encode(text);
 const fromBase64 = (text) => Uint8Array.fromBase64?.(text) ?? Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
 const isGame = /^#play(%20|&|$)/.test(location.hash);
+const isHomework = location.hash.split("&")[0].includes("--student");
 const isTouch = matchMedia("(pointer: coarse)").matches;
 
 let hasEnded = false;
@@ -135,10 +138,6 @@ function openTerminal(send) {
     copy(new TextDecoder().decode(fromBase64(text.split(";")[1])));
     return true;
   });
-  terminal.parser.registerOscHandler(PROGRESS.sequence, (text) => {
-    withStorage((storage) => storage.setItem(PROGRESS.item, text));
-    return true;
-  });
   return { cols: terminal.cols, rows: terminal.rows, show: (bytes) => terminal.write(bytes) };
 }
 
@@ -196,7 +195,8 @@ function fitFont(terminal, fit) {
 }
 
 function addTouchKeys(terminal) {
-  for (const [textContent, key] of isGame ? GAME_KEYS : TOUCH_KEYS) {
+  const keys = isHomework ? TOUCH_KEYS.map((key) => HOMEWORK_KEYS[key[0]] ?? key) : TOUCH_KEYS;
+  for (const [textContent, key] of isGame ? GAME_KEYS : keys) {
     const button = element("button", { textContent });
     // This keeps the focus in the terminal, so the phone's keyboard neither opens nor closes.
     button.addEventListener("mousedown", (event) => event.preventDefault());
@@ -234,20 +234,25 @@ function storedFiles() {
 const unstored = new Set();
 
 function storedFile(name) {
-  const text = storedFiles().get(name);
+  const text = name === PROGRESS.file ? withStorage((storage) => storage.getItem(PROGRESS.item)) : storedFiles().get(name);
   return text && !unstored.has(name) ? encode(text) : null;
+}
+
+function store(name, text) {
+  if (name === PROGRESS.file) return localStorage.setItem(PROGRESS.item, text);
+  const files = storedFiles();
+  files.delete(name);
+  files.set(name, text);
+  localStorage.setItem(HIDDEN_FILES.item, JSON.stringify([...files].slice(-HIDDEN_FILES.limit)));
 }
 
 // Stores a hidden file, and downloads any other.
 function onFile(name, bytes) {
   if (!name.startsWith(".")) return download(name, bytes);
-  const files = storedFiles();
-  files.delete(name);
-  files.set(name, new TextDecoder().decode(bytes));
   try {
-    localStorage.setItem(HIDDEN_FILES.item, JSON.stringify([...files].slice(-HIDDEN_FILES.limit)));
+    store(name, new TextDecoder().decode(bytes));
   } catch {
-    if (!unstored.has(name)) showNotice("This browser does not store your answers. Finish before you close or reload the page.");
+    if (!unstored.has(name)) showNotice("This browser does not store your work. Finish before you close or reload the page.");
     unstored.add(name);
   }
 }
@@ -256,6 +261,20 @@ function showNotice(...parts) {
   $("notice").replaceChildren(...parts);
   $("notice").hidden = false;
   dispatchEvent(new Event("resize"));
+}
+
+// Starts the program anew with `link`. The browser would ignore a link to the present address.
+function follow(link) {
+  const before = location.href;
+  location.hash = link;
+  if (location.href === before) location.reload();
+}
+
+function onHeaderClick(event) {
+  const link = event.target.closest("a");
+  if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
+  event.preventDefault();
+  follow(link.hash);
 }
 
 function onExit(status) {
@@ -279,7 +298,7 @@ async function onDrop(event, isLinear) {
   const letters = Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte));
   const text = btoa(letters.join("")).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
   const link = `#file=${encodeURIComponent(file.name)}&preset=${text}`;
-  location.hash = isLinear ? linearLink(link) : link;
+  follow(isLinear ? linearLink(link) : link);
 }
 
 // Returns the link that opens the same run as text, with `--linear`.
@@ -291,6 +310,7 @@ function linearLink(link) {
 
 async function main() {
   addEventListener("hashchange", () => location.reload());
+  document.querySelector("nav").addEventListener("click", onHeaderClick);
 
   // `laggard handout --playable` writes its link into the page.
   const link = location.hash || document.querySelector("meta[name=laggard-run]").content || "#";
@@ -312,7 +332,6 @@ async function main() {
     TERM: "xterm-256color",
     COLORTERM: "truecolor",
     LANG: "C.UTF-8",
-    LAGGARD_PROGRESS: withStorage((storage) => storage.getItem(PROGRESS.item)) ?? "",
     LAGGARD_PAGE: location.href.split("#")[0],
   };
   const env = Object.entries(variables).map(([name, value]) => `${name}=${value}`);

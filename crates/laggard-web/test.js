@@ -2,10 +2,11 @@
 // crates/laggard-web/test.js`.
 //
 // LAGGARD names the native program to compare with, CHROMIUM the browser, and PICTURES a folder for
-// screenshots. Timings are printed but never asserted.
+// screenshots. LAWS_SEED chooses other random inputs. Timings are printed but never asserted.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { hash } from "node:crypto";
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
@@ -61,13 +62,20 @@ after(async () => {
 // page has requested.
 async function open(t, address, device = LAPTOP, prepare = async () => {}) {
   const context = await browser.newContext({ ...device, permissions: ["clipboard-read", "clipboard-write"] });
+  return openTab(t, context, address, prepare);
+}
+
+// Works like `open`, in a browser that may have other tabs. `downloads` lists what this tab has downloaded.
+async function openTab(t, context, address, prepare = async () => {}) {
   const page = await context.newPage();
+  const downloads = [];
   const errors = [];
   const requests = [];
 
   page.setDefaultTimeout(PATIENCE_MS);
   page.on("pageerror", (error) => errors.push(error.message));
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
+  page.on("download", (download) => downloads.push(download));
   page.on("request", (request) => requests.push(request.url().split("#")[0]));
   t.after(async () => {
     await context.close();
@@ -105,7 +113,7 @@ async function open(t, address, device = LAPTOP, prepare = async () => {}) {
   // Runs an action from the palette.
   const command = (name) => page.keyboard.type(`:${name}\n`);
   const picture = (name) => process.env.PICTURES && page.screenshot({ path: join(process.env.PICTURES, `${name}.png`) });
-  return { page, requests, text, shows, placeOf, picture, press: (key) => page.keyboard.press(key), command };
+  return { page, requests, downloads, text, shows, placeOf, picture, press: (key) => page.keyboard.press(key), command };
 }
 
 test("every preset gives the same bytes natively and under Node", async () => {
@@ -279,6 +287,175 @@ test("a correction after the download gives a new one, and so does quitting with
   assert.deepEqual((await downloaded(begun, ["b", "q"])).slice(1, 3), ["b", ""]);
 });
 
+const FILE = "ann-lee.part1.yaml";
+const UNFINISHED_FILE = "ann-lee.part1.unfinished.yaml";
+
+// Returns the name, the answers and the path of the file that `act` makes the page download.
+async function downloadAfter(page, act) {
+  const [download] = await Promise.all([page.waitForEvent("download"), act()]);
+  const name = download.suggestedFilename();
+  const path = join(mkdtempSync(join(scratch, "download-")), name);
+  await download.saveAs(path);
+  return { name, path, answers: answersOf(readFileSync(path, "utf8")) };
+}
+
+const endOf = (page) => page.getByRole("link", { name: "Begin again" }).waitFor();
+
+// Returns a function that draws a whole number below its argument.
+function randomNumbers(seed) {
+  let count = 0;
+  return (limit) => hash("sha256", `${seed} ${count++}`, "buffer").readUInt32BE() % limit;
+}
+
+test("with reloads at random points, the last download has every answer, and no other has its name", async (t) => {
+  const seed = process.env.LAWS_SEED ?? 0;
+  t.diagnostic(`LAWS_SEED=${seed}`);
+  const random = randomNumbers(seed);
+  const { page, shows, press, downloads } = await open(t, `${site}${HOMEWORK}`);
+  const answers = Array.from({ length: 24 }, () => "ab"[random(2)]);
+  // Even points come before an answer, and odd ones between it and Enter.
+  const reloads = new Set([47 - random(2), ...Array.from({ length: 5 }, () => random(48))]);
+  const reload = async () => {
+    if (random(2)) {
+      await press("q");
+      await endOf(page);
+    }
+    await page.reload();
+  };
+
+  for (const [index, letter] of answers.entries()) {
+    const question = new RegExp(`question ${index + 1} of 24`);
+    await shows(question);
+    if (reloads.has(2 * index)) await reload();
+    await shows(question);
+    await shows(/Enter next question/);
+    await press(letter);
+    await shows(new RegExp(`►\\s+${letter}`));
+    await (reloads.has(2 * index + 1) ? reload() : press("Enter"));
+  }
+  await shows(/answered 24 of 24/);
+  await press("q");
+  await endOf(page);
+  if (!downloads.some((download) => download.suggestedFilename() === FILE)) await page.waitForEvent("download");
+
+  const names = downloads.map((download) => download.suggestedFilename());
+  assert.deepEqual(names, [...Array(names.length - 1).fill(UNFINISHED_FILE), FILE]);
+  assert.deepEqual(answersOf(readFileSync(await downloads.at(-1).path(), "utf8")), answers);
+});
+
+test("stored answers count as downloaded only after a download, which says if it is unfinished", async (t) => {
+  const { page, shows, press, downloads } = await openBegunHomework(t, 3);
+  await shows(/question 4 of 24/);
+  const first = await downloadAfter(page, () => press("q"));
+  assert.equal(first.name, UNFINISHED_FILE);
+  assert.deepEqual(first.answers.filter(Boolean), answersOf(storedHomework).slice(0, 3));
+  assert.throws(() => native("grade", "part1", first.path, "--seed", "2027"), ({ stdout }) => /ann-lee +fail +\d +24\n/.test(stdout));
+
+  // Neither quitting without news nor a correction downloads anything.
+  await page.reload();
+  await shows(/question 4 of 24/);
+  await press("q");
+  await endOf(page);
+  await page.reload();
+  await shows(/question 4 of 24/);
+  await press("N");
+  await shows(/question 3 of 24/);
+  for (const letter of "ab") {
+    await press(letter);
+    await shows(new RegExp(`►\\s+${letter}`));
+  }
+  assert.equal((await downloadAfter(page, () => press("q"))).answers[2], "b");
+  assert.equal(downloads.length, 2);
+});
+
+test("a complete homework opens at its last page, and is downloaded once unless the student asks again", async (t) => {
+  const { page, shows, picture, downloads } = await openBegunHomework(t, 24, SMALL_PHONE);
+  await shows(/answered 24 of 24/);
+  if (downloads.length === 0) await page.waitForEvent("download");
+  await page.reload();
+  await shows(/Hand/);
+  const again = await downloadAfter(page, () => page.getByRole("button", { name: "file" }).tap());
+  assert.deepEqual([again.name, again.answers, downloads.length], [FILE, answersOf(storedHomework), 2]);
+  assert.match(await shows(/saved ann-lee/), /answered 24 of 24/);
+  await picture("phone-last-page");
+  await page.getByRole("button", { name: "back" }).tap();
+  await shows(/question 24 of 24/);
+});
+
+test("as text, quitting at once downloads the answers of an earlier sitting", async (t) => {
+  const { page, shows } = await openBegunHomework(t, 3);
+  await shows(/question 4 of 24/);
+  await page.getByRole("link", { name: /screen readers/ }).click();
+  await page.getByRole("log").getByText(/question 4 of 24/).waitFor();
+  assert.doesNotMatch(await page.getByRole("log").innerText(), /unfinished/);
+  const { answers } = await downloadAfter(page, () => page.keyboard.type("quit\n"));
+  assert.equal(answers.filter(Boolean).length, 3);
+});
+
+test("on a phone, a homework shows its question's number and what was skipped, and goes back", async (t) => {
+  const { page, shows, picture } = await open(t, `${site}${HOMEWORK}`, SMALL_PHONE);
+  for (const [place, name] of [[/question 1 of 24/, "next"], [/question 2 of 24, 1 skipped/, "next"], [/question 3 of 24, 2 skipped/, "back"]]) {
+    await shows(place);
+    await page.getByRole("button", { name }).tap();
+  }
+  await shows(/question 2 of 24, 1 skipped/);
+  await picture("phone-homework");
+});
+
+// Waits until the storage of a tab has a text, which another tab's process may take a moment to pass on.
+const hasStored = ({ page }, text) => page.waitForFunction((text) => Object.values(localStorage).join().includes(text), text);
+
+test("two tabs keep each other's answers, and the later answer to a question counts", async (t) => {
+  const answer = async (tab, number, letter) => {
+    await tab.page.bringToFront();
+    await tab.shows(new RegExp(`question ${number} of 24`));
+    await tab.press(letter);
+    await tab.shows(new RegExp(`►\\s+${letter}`));
+  };
+  const one = await open(t, `${site}${HOMEWORK}`);
+  await one.shows(/question 1 of 24/);
+  const other = await openTab(t, one.page.context(), `${site}${HOMEWORK}`);
+  await other.shows(/question 1 of 24/);
+  await answer(one, 1, "a");
+  await hasStored(other, "answer: a");
+  await answer(other, 1, "b");
+  await hasStored(one, "answer: b");
+  await answer(one, 1, "a");
+  await hasStored(other, "answer: a");
+  await other.press("Enter");
+  await answer(other, 2, "b");
+  await hasStored(one, "answer: b");
+  await one.page.bringToFront();
+  assert.deepEqual((await downloadAfter(one.page, () => one.press("q"))).answers.slice(0, 3), ["a", "b", ""]);
+});
+
+test("two tabs keep each other's wins and those of an earlier version, and Game leads back to the levels", async (t) => {
+  const one = await open(t, `${site}#play old-color`);
+  await one.shows(/Begin the story/);
+  // The other tab wins a level while this one is open.
+  const other = await openTab(t, one.page.context(), `${site}#play`);
+  await other.shows(/0 of \d+ solved/);
+  await other.page.evaluate(() => localStorage.setItem("laggard-progress", '{"github-2018":{"moves":1,"cured":true}}'));
+  await hasStored(one, "github-2018");
+  await one.page.bringToFront();
+  for (const choice of ["Begin the story", "Delay this message"]) await one.page.mouse.click(...(await one.placeOf(choice)));
+  await one.shows(/You won/);
+  await hasStored(other, "old-color");
+
+  await other.page.bringToFront();
+  await other.press("Enter");
+  await other.shows(/Begin the story/);
+  await other.page.getByRole("link", { name: "Game" }).click();
+  await other.shows(/2 of \d+ solved/);
+  await other.press("Enter");
+  await other.shows(/Begin the story/);
+});
+
+test("a link that lacks an option or has a wrong value says which", async (t) => {
+  await (await open(t, `${site}#lesson part1 --student "Ann Lee"`, SMALL_PHONE)).shows(/this link lacks --seed/);
+  await (await open(t, `${site}#--theme pink quorum`)).shows(/possible values/);
+});
+
 test("the page in one file asks the network for nothing, and saves files as downloads", async (t) => {
   const { page, shows, press, command, requests } = await open(t, `${oneFile}#split-brain`);
   await shows(FIRST_FRAME);
@@ -408,6 +585,26 @@ test("a name in the address may have quotes, and as text a question keeps its li
   await page.getByRole("log").getByText(/^2\. \w+ and \w+$/).waitFor();
 });
 
+async function drop(page, bytes) {
+  const dataTransfer = await page.evaluateHandle((content) => {
+    const transfer = new DataTransfer();
+    transfer.items.add(new File([new Uint8Array(content)], "a & b.yaml"));
+    return transfer;
+  }, [...bytes]);
+  await page.dispatchEvent("#screen", "drop", { dataTransfer });
+}
+
+test("a file that is dropped a second time opens again", async (t) => {
+  const { page, shows, press } = await open(t, site);
+  await shows(FIRST_FRAME);
+  for (let count = 0; count < 2; count++) {
+    await Promise.all([page.waitForEvent("load"), drop(page, Buffer.from("title: Dropped\n"))]);
+    await shows(/Dropped/);
+    await press("q");
+    await endOf(page);
+  }
+});
+
 test("a dropped file opens, and its mistakes come with its name", async (t) => {
   for (const [bytes, expected] of [
     [Buffer.from("title: Grüße aus Köln\n"), /Grüße aus Köln/],
@@ -416,12 +613,7 @@ test("a dropped file opens, and its mistakes come with its name", async (t) => {
   ]) {
     const { page, shows, text } = await open(t, site);
     await shows(FIRST_FRAME);
-    const dataTransfer = await page.evaluateHandle((content) => {
-      const transfer = new DataTransfer();
-      transfer.items.add(new File([new Uint8Array(content)], "a & b.yaml"));
-      return transfer;
-    }, [...bytes]);
-    await page.dispatchEvent("#screen", "drop", { dataTransfer });
+    await drop(page, bytes);
     await shows(expected);
     assert.doesNotMatch(await text(), /the link|this link/);
   }

@@ -168,9 +168,6 @@ impl ProblemSet {
             ..Assignment::new(homework, file)
         };
         read_answers(&mut assignment).map_err(|source| HomeworkError::of_file(file, source))?;
-        assignment
-            .delivered
-            .clone_from(&assignment.homework.answers);
         Ok(assignment)
     }
 }

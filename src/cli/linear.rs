@@ -73,7 +73,7 @@ fn print_line(sentence: &str) {
 }
 
 fn answer_with(mut repl: Repl) -> CliResult {
-    answer_lines(move |line| {
+    answer_lines(repl.unsaved(), move |line| {
         repl.execute(line, &mut print_line)?;
         ControlFlow::Continue(repl.unsaved())
     })
@@ -91,8 +91,9 @@ fn decode_line(line: &[u8]) -> Result<Cow<'_, str>, EncodingError> {
 }
 
 /// Passes each line of standard input to `answer`, which returns the work that is unsaved after it.
-/// The output is flushed before each line is read.
+/// `unsaved` is that work before the first line. The output is flushed before each line is read.
 pub(super) fn answer_lines(
+    unsaved: Vec<UnsavedWork>,
     mut answer: impl FnMut(&str) -> ControlFlow<(), Vec<UnsavedWork>> + 'static,
 ) -> CliResult {
     end_with_reader();
@@ -100,8 +101,13 @@ pub(super) fn answer_lines(
     let refusal = Rc::new(Cell::new(None));
     let found = Rc::clone(&refusal);
     let last_save = LastSave::default();
+    let mut unsaved = Some(unsaved);
     let pending = last_save.clone();
     let on_line = move |line: &[u8]| {
+        // This waits for a line, or the web page would save the work as soon as it opens.
+        if let Some(work) = unsaved.take() {
+            pending.replace_work(work);
+        }
         let next = match decode_line(line) {
             Ok(line) => answer(&line),
             Err(error) => {

@@ -118,7 +118,7 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
 
 fn play_by_lines(mut session: GameSession, mut file: ProgressFile) -> CliResult {
     print(&game::page_text(&session.page(), Some(0)));
-    answer_lines(move |line| {
+    answer_lines(Vec::new(), move |line| {
         print(&game::on_line(&mut session, &mut file, line)?);
         ControlFlow::Continue(UnsavedWork::of_game(&file))
     })

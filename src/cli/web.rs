@@ -13,17 +13,20 @@ use std::{
     sync::Arc,
 };
 
-use clap::{Parser, Subcommand};
+use clap::{
+    Parser, Subcommand,
+    error::{ContextKind, ErrorKind},
+};
 use laggard_live::{
     ActorHandle, JournalFolder, LaboratoryOptions, ServerInfo, class::participants::Classroom,
 };
 use laggard_sim::{Seed, protocol::program::Program, scenario::Scenario};
-use laggard_support::text::quoted;
+use laggard_support::text::{join, quoted};
 
 use super::{
     args::{CheckArgs, ExportArgs, LessonArgs, PlayArgs, RunArgs, ScreenArgs, WhyArgs},
     check, commands,
-    error::{CliResult, EXIT_REFUSED},
+    error::{CliError, CliResult, EXIT_REFUSED},
     export,
     input::is_unknown_name,
     link::expand_first_argument,
@@ -98,7 +101,7 @@ fn run_address() -> CliResult {
         Ok(args) => args,
         // clap reports `--help` and `--version` as errors too.
         Err(error) if !error.use_stderr() => return print_result(&error.to_string()),
-        Err(error) if is_plain_screen_address() => return Err(error.into()),
+        Err(error) if is_plain_screen_address() => return Err(CliError::new(in_one_line(&error))),
         Err(error) => {
             print_error(&error.to_string());
             return Ok(EXIT_REFUSED);
@@ -113,6 +116,18 @@ fn run_address() -> CliResult {
         Some(PageCommand::Check(args)) => check::check(&args),
         Some(PageCommand::Export(args)) => export::export(&args),
     }
+}
+
+/// Says what is wrong with the arguments in one line, which is all that the list of presets shows.
+fn in_one_line(error: &clap::Error) -> String {
+    if error.kind() == ErrorKind::MissingRequiredArgument
+        && let Some(missing) = error.get(ContextKind::InvalidArg)
+    {
+        return format!("this link lacks {missing}");
+    }
+    let text = error.to_string();
+    let lines = text.trim_start_matches("error: ").lines().map(str::trim);
+    join(lines.take_while(|line| !line.is_empty()), " ")
 }
 
 /// Returns true if `word` is not an option, a preset or a command of the page.

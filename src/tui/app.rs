@@ -72,6 +72,9 @@ pub(crate) async fn run(
     if cfg!(feature = "native") {
         app.copy_file = state_folder().map(|folder| folder.join("copied.txt"));
     }
+    if let Err(error) = app.saver.open_homework(&mut app.ui.exercise) {
+        app.report(Err(error));
+    }
     let status = terminal.run(queries, &mut app).await;
     if matches!(status, Ok(0)) {
         app.resumer.record_quit(&app.actor);
@@ -519,7 +522,8 @@ pub(super) fn respond(ui: &mut Ui, input: UserInput, snapshot: &Snapshot) -> Vec
 fn on_button(ui: &mut Ui, names: &str, snapshot: &Snapshot) -> Vec<Effect> {
     let layer = ui.layer();
     let mut actions = names.split(' ').filter_map(keys::named);
-    match actions.find(|action| keys::key_in(layer, *action).is_some()) {
+    // Saving has no key, and disturbs nothing that is open.
+    match actions.find(|action| *action == Action::Save || keys::key_in(layer, *action).is_some()) {
         Some(action) => ui.on_action(action, snapshot),
         None => ui.refuse_action(refusal("that button does nothing here; press Esc first")),
     }

@@ -14,10 +14,7 @@ mod draw;
 mod join_page;
 mod lines;
 mod menu;
-#[cfg(feature = "native")]
 mod progress_file;
-#[cfg(not(feature = "native"))]
-mod progress_in_page;
 mod rows;
 mod state;
 mod text;
@@ -27,8 +24,5 @@ mod tests;
 
 pub(crate) use app::run;
 pub use lines::{on_line, page_text};
-#[cfg(feature = "native")]
 pub use progress_file::ProgressFile;
-#[cfg(not(feature = "native"))]
-pub use progress_in_page::ProgressFile;
 pub use state::{GameClass, GameScreen};

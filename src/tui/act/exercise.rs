@@ -97,11 +97,20 @@ impl Ui {
         Ok(self.next_problem())
     }
 
-    /// Opens a homework at its first question without an answer.
+    /// Opens a homework at its first question without an answer, or else at its last page.
     pub(crate) fn start_homework(&mut self, mut assignment: Assignment) -> Vec<Effect> {
-        assignment.current = assignment.first_open();
+        let is_complete = assignment.is_complete();
+        assignment.current = if is_complete {
+            assignment.homework.questions.len() - 1
+        } else {
+            assignment.first_open()
+        };
         self.exercise = Exercise::Homework(Box::new(assignment));
-        self.ask()
+        let effects = self.ask();
+        if is_complete {
+            self.summary_page = SummaryPage::Homework;
+        }
+        effects
     }
 
     /// Draws a question from the next problem and asks it. Ends the round after the last problem,
@@ -228,10 +237,12 @@ impl Ui {
 
     /// Takes the marked choice as the answer, if a homework is open.
     pub(super) fn keep_marked_answer(&mut self) -> Vec<Effect> {
-        let Exercise::Homework(assignment) = &mut self.exercise else {
+        let (Exercise::Homework(assignment), Some(choice)) =
+            (&mut self.exercise, self.question.marked)
+        else {
             return Vec::new();
         };
-        assignment.homework.answers[assignment.current] = self.question.marked.map(usize::from);
+        assignment.answer(choice.into());
         vec![Effect::KeepAnswers]
     }
 

@@ -35,7 +35,8 @@ impl Ui {
     ) -> Option<ActionResult> {
         // Most actions close the summary page. Help and other overlays only cover it.
         let keeps_page = self.overlay.is_open()
-            || matches!(action, Action::Help | Action::Palette | Action::Redraw);
+            || matches!(action, Action::Help | Action::Palette | Action::Redraw)
+            || (action == Action::Save && self.summary_page == SummaryPage::Homework);
         let page = if keeps_page {
             SummaryPage::Hidden
         } else {
@@ -226,7 +227,9 @@ impl Ui {
                 if is_new {
                     self.question.open(step);
                     self.question.marked = self.exercise.saved_choice().or(self.question.marked);
-                    self.overlay = Overlay::Question;
+                    if self.summary_page != SummaryPage::Homework {
+                        self.overlay = Overlay::Question;
+                    }
                 }
                 if self.question.is_open() {
                     let place = QuestionPlace::new(&snapshot.scenario, step);

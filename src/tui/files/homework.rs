@@ -10,22 +10,47 @@ use laggard_preset::document::read_bytes;
 
 use crate::tui::state::Assignment;
 
-/// Takes the answers from the working file, if there is one. Another window may have written it.
+/// The last line of a hidden file whose answers the web page has downloaded. As a comment, it does
+/// not keep any version from reading the file.
+const DOWNLOADED: &str = "# downloaded\n";
+
+/// Takes the answers from the working file, if there is one, and learns whether the student holds
+/// them. Another window may have written it.
 pub(crate) fn read_answers(assignment: &mut Assignment) -> Result<(), SheetError> {
-    match read_sheet(&assignment.working_file)? {
-        Some(sheet) => assignment.merge(&sheet),
-        None => Ok(()),
+    let Some(bytes) = read_file(&assignment.working_file)? else {
+        return Ok(());
+    };
+    assignment.merge(&AnswerSheet::parse(&bytes)?)?;
+    let is_delivered = !assignment.is_in_page() || bytes.ends_with(DOWNLOADED.as_bytes());
+    match &assignment.saved {
+        Some(saved) if is_delivered => assignment.delivered.clone_from(saved),
+        _ => assignment.delivered.fill(None),
     }
+    Ok(())
+}
+
+/// Returns what the working file should hold.
+pub(super) fn working_text(assignment: &Assignment) -> String {
+    let mut text = assignment.homework.to_yaml();
+    if assignment.is_in_page() && !assignment.has_undelivered() {
+        text += DOWNLOADED;
+    }
+    text
 }
 
 /// Reads a file of answers. Returns `None` if there is no such file.
 pub(crate) fn read_sheet(path: &Path) -> Result<Option<AnswerSheet>, SheetError> {
+    let bytes = read_file(path)?;
+    bytes.map(|bytes| AnswerSheet::parse(&bytes)).transpose()
+}
+
+fn read_file(path: &Path) -> Result<Option<Vec<u8>>, SheetError> {
     if !path.exists() {
         return Ok(None);
     }
-    let bytes =
-        read_bytes(path).map_err(|errors| SheetError::Damaged(errors.list()[0].message.clone()))?;
-    AnswerSheet::parse(&bytes).map(Some)
+    read_bytes(path)
+        .map(Some)
+        .map_err(|errors| SheetError::Damaged(errors.list()[0].message.clone()))
 }
 
 /// Returns the working files in `folder` that the web page has stored for a homework called `file`.

@@ -25,7 +25,7 @@ use laggard_term::{
 use ratatui::layout::Size;
 use tokio::time::Instant;
 
-use super::homework::read_answers;
+use super::homework::{read_answers, working_text};
 use crate::tui::{
     frame::export::render_for_export,
     state::{Assignment, Ui, UiOptions},
@@ -134,50 +134,54 @@ pub(super) fn votes(table: &str) -> Result<String, SaveError> {
 /// Writes the answers so far to the homework's working file, and to the file to hand in if that
 /// cannot wait.
 pub(super) fn answers(assignment: &mut Assignment) -> Result<(), SaveError> {
-    write_working_file(assignment)?;
+    merge_working_file(assignment)?;
     if assignment.needs_delivery() {
-        deliver(assignment)?;
+        download(assignment)?;
     }
-    Ok(())
+    write_working_file(assignment)
 }
 
 /// Writes the file that the student hands in. Returns the confirmation for the user.
 pub(crate) fn homework(assignment: &mut Assignment) -> Result<String, SaveError> {
+    merge_working_file(assignment)?;
+    download(assignment)?;
     write_working_file(assignment)?;
-    if assignment.working_file != Path::new(&assignment.file) {
-        deliver(assignment)?;
-    }
-    Ok(format!("saved {}", assignment.file))
+    Ok(format!("saved {}", assignment.delivered_name()))
+}
+
+fn merge_working_file(assignment: &mut Assignment) -> Result<(), SaveError> {
+    read_answers(assignment).map_err(|source| SaveError::OtherHomework {
+        name: assignment.file.clone(),
+        source,
+    })
 }
 
 fn write_working_file(assignment: &mut Assignment) -> Result<(), SaveError> {
-    if let Err(source) = read_answers(assignment) {
-        let name = assignment.file.clone();
-        return Err(SaveError::OtherHomework { name, source });
-    }
-    write_answers(assignment, &assignment.working_file)?;
-    assignment.saved = Some(assignment.homework.answers.clone());
-    if assignment.working_file == Path::new(&assignment.file) {
-        assignment
-            .delivered
-            .clone_from(&assignment.homework.answers);
+    let text = working_text(assignment);
+    write_answers(&assignment.working_file, &text, &assignment.file)?;
+    let answers = &assignment.homework.answers;
+    assignment.saved = Some(answers.clone());
+    if !assignment.is_in_page() {
+        assignment.delivered.clone_from(answers);
     }
     Ok(())
 }
 
-/// Writes the file to hand in, which the web page downloads.
-fn deliver(assignment: &mut Assignment) -> Result<(), SaveError> {
-    write_answers(assignment, assignment.file.as_ref())?;
-    assignment
-        .delivered
-        .clone_from(&assignment.homework.answers);
+/// Writes a file that the web page downloads. Elsewhere the working file is the student's own.
+fn download(assignment: &mut Assignment) -> Result<(), SaveError> {
+    if assignment.is_in_page() {
+        let name = assignment.delivered_name();
+        write_answers(name.as_ref(), &assignment.homework.to_yaml(), &name)?;
+        let answers = &assignment.homework.answers;
+        assignment.delivered.clone_from(answers);
+    }
     Ok(())
 }
 
-fn write_answers(assignment: &Assignment, path: &Path) -> Result<(), SaveError> {
-    write_whole_file(path, &assignment.homework.to_yaml(), WriteMode::Update).map_err(|source| {
-        let name = assignment.file.clone();
-        SaveError::NotWritten { name, source }
+fn write_answers(path: &Path, text: &str, name: &str) -> Result<(), SaveError> {
+    write_whole_file(path, text, WriteMode::Update).map_err(|source| SaveError::NotWritten {
+        name: name.to_owned(),
+        source,
     })
 }
 

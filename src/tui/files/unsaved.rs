@@ -5,10 +5,13 @@ use std::io;
 use laggard_live::Snapshot;
 use laggard_practice::letter;
 
-use super::save::{self, SaveError, SessionFile};
+use super::{
+    homework::read_answers,
+    save::{self, SaveError, SessionFile},
+};
 use crate::tui::{
     game::ProgressFile,
-    state::{Assignment, Ui},
+    state::{Assignment, Exercise, Ui},
 };
 
 /// Something that would be lost if the program ended now.
@@ -19,22 +22,17 @@ pub(crate) enum UnsavedWork {
     Votes(String),
     /// A session whose save has failed.
     Session(SessionFile),
-    #[cfg(feature = "native")]
     Progress(ProgressFile),
 }
 
 impl UnsavedWork {
-    /// Returns the game's progress if its last save has failed. The web page stores its own.
-    #[cfg_attr(
-        not(feature = "native"),
-        expect(unused_variables, reason = "it has no file")
-    )]
+    /// Returns the game's progress if its last save has failed.
     pub(crate) fn of_game(file: &ProgressFile) -> Vec<Self> {
-        #[cfg(feature = "native")]
         if file.is_unsaved() {
-            return vec![Self::Progress(file.clone())];
+            vec![Self::Progress(file.clone())]
+        } else {
+            Vec::new()
         }
-        Vec::new()
     }
 
     /// Tries to write the work. Returns the confirmation for the user.
@@ -55,7 +53,6 @@ impl UnsavedWork {
             Self::Session(file) => file
                 .write()
                 .map_err(|error| format!("{error}\nThis is the session:\n{}", file.text)),
-            #[cfg(feature = "native")]
             Self::Progress(file) => file.save_again(),
         }
     }
@@ -78,7 +75,7 @@ fn undelivered_answers(assignment: &Assignment) -> String {
 /// Saves the answers, the votes and the runs of a sitting, and remembers what is left.
 #[derive(Debug, Default)]
 pub(crate) struct WorkSaver {
-    /// The homework while its file lacks an answer. It is a copy, because the student may leave the
+    /// The homework as it was last saved. It is a copy, because the student may leave the
     /// homework for another preset.
     homework: Option<Box<Assignment>>,
     /// The table of votes that was last saved.
@@ -111,6 +108,19 @@ impl WorkSaver {
         Ok(confirmation)
     }
 
+    /// Takes care of the answers of an earlier sitting that the student has no file of. If they are
+    /// complete, she gets the file at once.
+    pub(crate) fn open_homework(&mut self, exercise: &mut Exercise) -> Result<(), SaveError> {
+        let Exercise::Homework(assignment) = exercise else {
+            return Ok(());
+        };
+        if assignment.is_complete() && assignment.has_undelivered() {
+            self.save_homework(assignment)?;
+        }
+        self.remember(assignment);
+        Ok(())
+    }
+
     /// Keeps the answers so far for a later sitting.
     pub(crate) fn keep_answers(&mut self, assignment: &mut Assignment) -> Result<(), SaveError> {
         let result = save::answers(assignment);
@@ -129,13 +139,20 @@ impl WorkSaver {
     }
 
     fn remember(&mut self, assignment: &Assignment) {
-        let is_unsaved = assignment.undelivered().next().is_some();
-        self.homework = is_unsaved.then(|| Box::new(assignment.clone()));
+        self.homework = Some(Box::new(assignment.clone()));
+    }
+
+    /// Returns the homework if the student's file lacks an answer, also one from another tab.
+    fn undelivered_homework(&self) -> Option<Box<Assignment>> {
+        let mut assignment = self.homework.clone()?;
+        // Saving reads the file again, and reports the error.
+        let is_unreadable = assignment.is_in_page() && read_answers(&mut assignment).is_err();
+        (is_unreadable || assignment.has_undelivered()).then_some(assignment)
     }
 
     /// Returns what quitting must save.
     pub(crate) fn unsaved(&self, ui: &Ui) -> Vec<UnsavedWork> {
-        let mut work = Vec::from_iter(self.homework.clone().map(UnsavedWork::Answers));
+        let mut work = Vec::from_iter(self.undelivered_homework().map(UnsavedWork::Answers));
         work.extend(self.session.clone().map(UnsavedWork::Session));
         // A vote may have arrived since the last frame.
         let mut log = ui.vote_log.clone();

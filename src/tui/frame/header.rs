@@ -32,7 +32,7 @@ use crate::{
     course::lessons::untaught_terms,
     tui::{
         keys::{self, Action, View},
-        state::{ChangedSettings, LastFrame, Overlay, Selection, Toggle, Ui},
+        state::{ChangedSettings, Exercise, LastFrame, Overlay, Selection, Toggle, Ui},
     },
 };
 use rules::Rules;
@@ -53,6 +53,8 @@ const MIN_WIDTH_BESIDE_TABS: usize = 18;
 const MIN_WIDTH_FOR_ADDRESS: u16 = 70;
 /// A row of this width always has the latency. A narrower one prefers the essential rules.
 const MIN_WIDTH_FOR_LATENCY: u16 = 78;
+/// In a narrower row, the number of a homework's question replaces the tabs and the clock.
+const MIN_WIDTH_FOR_QUESTION_AND_TABS: u16 = 80;
 /// The tabs leave this many columns for the clock, so that they stay in place when it pauses.
 const CLOCK_WIDTH: u16 = 17;
 
@@ -298,6 +300,18 @@ impl<'a> Header<'a> {
     }
 
     fn render_title_row(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        if area.width < MIN_WIDTH_FOR_QUESTION_AND_TABS
+            && matches!(self.ui.overlay, Overlay::Question)
+            && matches!(self.ui.exercise, Exercise::Homework(_))
+            && let Some(position) = self.ui.exercise.position()
+        {
+            let position = Line::from(self.span(position, ColourRole::Title));
+            let [left, right] = split_right(area, &position);
+            let title = clip(&self.snapshot.scenario.title, left.width.into(), "…");
+            self.span(title, ColourRole::Dim).render(left, buffer);
+            position.render(right, buffer);
+            return;
+        }
         let clock = self.clock(area.width);
         let [mut left, right] = split_right(area, &clock);
         if let Some(current) = self.tab {

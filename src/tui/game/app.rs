@@ -54,10 +54,7 @@ impl Application for GameApp {
             None
         })?;
         self.game.drawn = drawn;
-        match self.game.output.take() {
-            Some(output) => screen.output.write(output.as_bytes()),
-            None => Ok(()),
-        }
+        Ok(())
     }
 
     async fn on_input(&mut self, input: UserInput, _: &mut Screen) -> ControlFlow<()> {

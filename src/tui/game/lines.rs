@@ -105,7 +105,7 @@ pub fn on_line(
     session.choose(choice);
     let text = page_text(&session.page(), log_from);
     ControlFlow::Continue(match file.save(&session.progress) {
-        Ok(_) => text,
+        Ok(()) => text,
         Err(warning) => format!("{warning}\n{text}"),
     })
 }

@@ -1,15 +1,15 @@
 //! The choices of a page: a row of buttons if they fit, or else a numbered list.
 
 use laggard_game::GameChoice;
-use laggard_support::text::{clip, pluralize};
+use laggard_support::text::pluralize;
 use laggard_term::{
-    paint::cells,
+    paint::{cells, wrap_words},
     theme::{ColourRole, Styles},
 };
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
-    text::{Line, Span},
+    text::{Line, Span, Text},
     widgets::{HighlightSpacing, List, ListState, StatefulWidget, Widget},
 };
 use unicode_width::UnicodeWidthStr;
@@ -39,7 +39,8 @@ impl ChoiceMenu<'_> {
         if self.is_row(width) {
             1
         } else {
-            cells(self.choices.len())
+            let entries = (0..self.choices.len()).map(|index| self.entry(index, width, u16::MAX));
+            cells(entries.map(|entry| entry.height()).sum())
         }
     }
 
@@ -65,18 +66,26 @@ impl ChoiceMenu<'_> {
     }
 
     fn render_list(&self, area: Rect, buffer: &mut Buffer, drawn: &mut Vec<(usize, Rect)>) {
-        let entries = (0..self.choices.len()).map(|index| self.entry(index, area.width));
+        let entries: Vec<Text<'_>> = (0..self.choices.len())
+            .map(|index| self.entry(index, area.width, area.height))
+            .collect();
+        let heights: Vec<u16> = entries.iter().map(|entry| cells(entry.height())).collect();
         let list = List::new(entries)
             .highlight_symbol(self.styles.span(SELECTION_MARK, ColourRole::Accent))
             .highlight_spacing(HighlightSpacing::Always)
             .scroll_padding(1);
         let mut state = ListState::default().with_selected(Some(self.selected));
         StatefulWidget::render(list, area, buffer, &mut state);
-        drawn.extend((state.offset()..self.choices.len()).zip(area.rows()));
-        let below = self
-            .choices
-            .len()
-            .saturating_sub(state.offset() + usize::from(area.height));
+        let mut below = self.choices.len() - state.offset();
+        let mut y = area.y;
+        for (index, height) in heights.into_iter().enumerate().skip(state.offset()) {
+            if y + height > area.bottom() {
+                break;
+            }
+            drawn.push((index, Rect { y, height, ..area }));
+            y += height;
+            below -= 1;
+        }
         if below > 0
             && let Some(last_row) = area.rows().next_back()
         {
@@ -87,7 +96,8 @@ impl ChoiceMenu<'_> {
         }
     }
 
-    fn entry(&self, index: usize, width: u16) -> Line<'static> {
+    /// Returns a choice with its number and its votes, wrapped to at most `rows` rows.
+    fn entry(&self, index: usize, width: u16, rows: u16) -> Text<'static> {
         let digits = self.choices.len().to_string().len();
         let number = format!("{:>digits$}", index + 1);
         let votes = match self.votes.get(index) {
@@ -96,18 +106,24 @@ impl ChoiceMenu<'_> {
         };
         let taken = SELECTION_MARK.width() + digits + votes.width() + 1;
         let (text, _) = &self.choices[index];
-        let text = clip(text, usize::from(width).saturating_sub(taken), "…");
+        let room = width.saturating_sub(cells(taken)).max(1);
+        let mut lines = wrap_words(text, room, rows.into()).into_iter();
         let role = if index == self.selected {
             ColourRole::Selected
         } else {
             ColourRole::Text
         };
-        Line::from(vec![
+        let mut entry = Text::from(Line::from(vec![
             self.styles.span(number, ColourRole::Accent),
             Span::raw(" "),
-            self.styles.span(text, role),
+            self.styles.span(lines.next().unwrap_or_default(), role),
             self.styles.span(votes, ColourRole::Title),
-        ])
+        ]));
+        for line in lines {
+            let indent = Span::raw(" ".repeat(digits + 1));
+            entry.push_line(vec![indent, self.styles.span(line, role)]);
+        }
+        entry
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! $XDG_STATE_HOME/laggard/play.json      else ~/.local/state
+//! .play.json                             in the web page, which stores hidden files
 //! ```
 
 use std::{io, path::PathBuf};
@@ -14,6 +15,7 @@ use laggard_support::{
 use thiserror::Error;
 
 const FILE_NAME: &str = "play.json";
+const IS_IN_PAGE: bool = !cfg!(feature = "native");
 
 /// The reason why the player's progress was not saved.
 #[derive(Debug, Error)]
@@ -38,8 +40,13 @@ impl ProgressFile {
     /// Returns the user's file and the progress in it. A damaged file counts as empty, and
     /// `save` reports it later.
     pub fn of_user() -> (Self, GameProgress) {
+        let path = if IS_IN_PAGE {
+            Some(format!(".{FILE_NAME}").into())
+        } else {
+            state_folder().map(|folder| folder.join(FILE_NAME))
+        };
         let mut file = Self {
-            path: state_folder().map(|folder| folder.join(FILE_NAME)),
+            path,
             ..Self::default()
         };
         file.latest = file.read().unwrap_or_default();
@@ -55,28 +62,27 @@ impl ProgressFile {
         if text.is_empty() {
             return Ok(GameProgress::default());
         }
-        serde_json::from_str(&text)
-            .map_err(|_| io::Error::other("the file is damaged; repair or delete it"))
+        match serde_json::from_str(&text) {
+            Ok(progress) => Ok(progress),
+            // A visitor of the web page could not repair it.
+            Err(_) if IS_IN_PAGE => Ok(GameProgress::default()),
+            Err(_) => Err(io::Error::other("the file is damaged; repair or delete it")),
+        }
     }
 
     /// Merges new results into the file, to which another running game may also have added results.
-    /// Always returns `None`, because only the web version saves by sending an escape sequence to
-    /// the terminal.
     ///
     /// # Errors
     ///
     /// Fails if the file cannot be written. A damaged file is left as it is.
-    pub(super) fn save(
-        &mut self,
-        progress: &GameProgress,
-    ) -> Result<Option<String>, ProgressSaveError> {
+    pub(super) fn save(&mut self, progress: &GameProgress) -> Result<(), ProgressSaveError> {
         if self.latest == *progress {
-            return Ok(None);
+            return Ok(());
         }
         self.latest = progress.clone();
         let result = self.write();
         self.is_unsaved = result.is_err();
-        result.map(|()| None)
+        result
     }
 
     /// Returns true if the last save has failed.
@@ -99,13 +105,14 @@ impl ProgressFile {
 
     fn write(&self) -> Result<(), ProgressSaveError> {
         let path = self.path.as_ref().ok_or(ProgressSaveError::NoStateFolder)?;
+        let mode = if IS_IN_PAGE {
+            WriteMode::Update
+        } else {
+            WriteMode::Private
+        };
         let written = self.read().and_then(|mut all| {
             all.merge(&self.latest);
-            write_whole_file(
-                path,
-                &(serde_json::to_string(&all)? + "\n"),
-                WriteMode::Private,
-            )
+            write_whole_file(path, &(serde_json::to_string(&all)? + "\n"), mode)
         });
         written.map_err(|source| ProgressSaveError::Io {
             path: path.clone(),

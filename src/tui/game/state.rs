@@ -59,8 +59,6 @@ pub struct GameScreen {
     /// The moment that the picture shows; `None` on a page without a picture.
     pub(super) snapshot: Option<Snapshot>,
     pub(super) warning: Option<String>,
-    /// Bytes that go to the terminal after the next frame.
-    pub(super) output: Option<String>,
     pub(super) drawn: DrawnAreas,
 }
 
@@ -105,7 +103,6 @@ impl GameScreen {
             snapshots: SnapshotSeries::default(),
             snapshot: None,
             warning: None,
-            output: None,
             drawn: DrawnAreas::default(),
         };
         screen.take_snapshot();
@@ -188,11 +185,8 @@ impl GameScreen {
             }
             _ => None,
         };
-        self.warning = None;
-        match self.file.save(&self.session.progress) {
-            Ok(output) => self.output = output,
-            Err(error) => self.warning = Some(error.to_string()),
-        }
+        let saved = self.file.save(&self.session.progress);
+        self.warning = saved.err().map(|error| error.to_string());
         // A hint only adds text to the page, so the selection and the votes stay.
         if choice == GameChoice::Hint {
             return;

@@ -186,6 +186,29 @@ fn every_page_fits_80_by_24() {
 }
 
 #[test]
+fn a_phone_shows_each_defence_whole_in_the_area_that_chooses_it() {
+    let mut wrapped = 0;
+    for name in sample(builtin_level_names(), 6).chain(["old-color"]) {
+        let mut screen = begin(name);
+        let run = screen.session.page().run.expect("a run");
+        if run.level.fixes.is_empty() || !win(&mut screen) {
+            continue;
+        }
+        screen.choose(GameChoice::FixMenu);
+        let frame = frame(&mut screen, 44, 32);
+        let rows: Vec<&str> = frame.lines().collect();
+        let choices = choices(&screen);
+        assert_eq!(screen.drawn.choices.len(), choices.len(), "{frame}");
+        for (index, area) in &screen.drawn.choices {
+            let shown = without_blanks(&rows[area.top().into()..area.bottom().into()].concat());
+            assert!(shown.contains(&without_blanks(&choices[*index])), "{frame}");
+            wrapped += usize::from(area.height > 1);
+        }
+    }
+    assert!(wrapped > 0);
+}
+
+#[test]
 fn a_win_is_held_at_its_moment_with_the_move_on_the_wire() {
     let mut screen = begin("old-color");
     lose(&mut screen);

@@ -14,6 +14,8 @@ use super::{
 };
 use crate::tui::state::{Assignment, Exercise, Overlay, SummaryPage};
 
+const ALL_ANSWERED: &str = "You have answered every question. Type quit to end.";
+
 impl Repl {
     /// Makes the open preset, which is called `lesson`, a part of `course`.
     pub(crate) fn join_course(&mut self, lesson: String, course: Vec<String>, practice_seed: u64) {
@@ -133,8 +135,17 @@ impl Repl {
         ));
         let first = &assignment.homework.questions[0].scenario;
         let mut repl = Self::new(Arc::new(first.clone()), first.seed);
+        let is_complete = assignment.is_complete();
         let effects = repl.ui.start_homework(assignment);
+        // Lines have no last page, so the last question stays open to corrections.
+        repl.ui.summary_page = SummaryPage::Hidden;
         repl.run_effects(effects, say);
+        if let Err(error) = repl.saver.open_homework(&mut repl.ui.exercise) {
+            say(&error.to_string());
+        }
+        if is_complete {
+            say(ALL_ANSWERED);
+        }
         repl
     }
 
@@ -155,7 +166,7 @@ impl Repl {
         say(&saved.unwrap_or_else(|error| error.to_string()));
         let open = assignment.homework.score().open;
         if open.is_empty() {
-            say("You have answered every question. Type quit to end.");
+            say(ALL_ANSWERED);
         } else {
             say(&format!("Unanswered questions: {}.", join(open, ", ")));
         }

@@ -131,7 +131,7 @@ impl<'a> SummaryWidget<'a> {
     }
 
     fn render_homework(&self, assignment: &Assignment, area: Rect, buffer: &mut Buffer) {
-        let Assignment { homework, file, .. } = assignment;
+        let homework = &assignment.homework;
         let title = format!("The homework of {}", homework.student);
         let seed = format!("seed {}", homework.seed.0);
         titled_rule(&title, &seed, area.width, self.styles).render(area, buffer);
@@ -155,17 +155,7 @@ impl<'a> SummaryWidget<'a> {
         if !open.is_empty() {
             add("Open", join(open.iter().map(ToString::to_string), ", "));
         }
-        if assignment.is_saved() {
-            add(
-                "File",
-                format!("Your answers are in {file}. Hand in this file."),
-            );
-        } else {
-            add(
-                "File",
-                format!("{file} could not be written. Type :save to try again."),
-            );
-        }
+        add("File", file_advice(assignment));
         add(
             "Pass",
             format!("At least {PASS_PERCENT} % of the answers must be right."),
@@ -255,4 +245,21 @@ fn text_area(page: Rect) -> Rect {
     let [_, below] = Layout::vertical([Length(2), Fill(1)]).areas(page);
     let [text] = Layout::horizontal([Length(MAX_TEXT_WIDTH)]).areas(below);
     text
+}
+
+/// Says which file has the answers of a homework, and what to do with it.
+fn file_advice(assignment: &Assignment) -> String {
+    let file = assignment.delivered_name();
+    if !assignment.is_saved() || assignment.has_undelivered() {
+        return format!("{file} could not be written. Type :save to try again.");
+    }
+    let mut advice = if assignment.is_complete() {
+        format!("Your answers are in {file}. Hand in this file.")
+    } else {
+        format!("Your answers so far are in {file}. Answer the rest before you hand it in.")
+    };
+    if assignment.is_in_page() {
+        advice += " To download it again, type :save or tap \"file\".";
+    }
+    advice
 }

@@ -1,6 +1,9 @@
 //! The problems that the student is working on, for practice or as homework.
 
-use std::{path::PathBuf, sync::Arc};
+use std::{
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
 use laggard_practice::{AnswerSheet, Homework, Question, SheetError};
 use laggard_sim::scenario::{Lesson, Scenario};
@@ -28,7 +31,7 @@ pub(crate) struct Assignment {
     pub(crate) working_file: PathBuf,
     /// The answers as the working file had them when it was last read or written.
     pub(crate) saved: Option<Vec<Option<usize>>>,
-    /// The answers when the file to hand in was last written, or else at the start of this sitting.
+    /// The answers that the student is known to hold in a file. A hidden file does not count.
     pub(crate) delivered: Vec<Option<usize>>,
     /// The index of the question on the screen.
     pub(crate) current: usize,
@@ -48,20 +51,51 @@ impl Assignment {
         }
     }
 
-    /// Returns the indices of the answers that the file to hand in lacks.
+    /// Returns true if the working file is hidden, so that the student gets only what is downloaded.
+    pub(crate) fn is_in_page(&self) -> bool {
+        self.working_file != Path::new(&self.file)
+    }
+
+    pub(crate) fn is_complete(&self) -> bool {
+        self.homework.answers.iter().all(Option::is_some)
+    }
+
+    /// Returns the name under which the student gets the answers so far. A browser never replaces a
+    /// download, so an unfinished one would keep the name to hand in for good.
+    pub(crate) fn delivered_name(&self) -> String {
+        if self.is_in_page() && !self.is_complete() {
+            let stem = self.file.strip_suffix(".yaml").unwrap_or(&self.file);
+            format!("{stem}.unfinished.yaml")
+        } else {
+            self.file.clone()
+        }
+    }
+
+    /// Returns the indices of the answers that the student's file lacks.
     pub(crate) fn undelivered(&self) -> impl Iterator<Item = usize> {
         let answers = &self.homework.answers;
         (0..answers.len()).filter(|index| answers[*index] != self.delivered[*index])
     }
 
-    /// Returns true if the student may not come to the last page again, which writes the file to
-    /// hand in. That is so after a correction, and after the answer to the last skipped question.
+    pub(crate) fn has_undelivered(&self) -> bool {
+        self.undelivered().next().is_some()
+    }
+
+    /// Returns true if the homework is complete, and the student may not come to the last page
+    /// again, which writes the file to hand in. That is so after a correction, and after the answer
+    /// to the last skipped question.
     pub(crate) fn needs_delivery(&self) -> bool {
-        let answers = &self.homework.answers;
-        let is_complete = answers.iter().all(Option::is_some);
-        let has_filled_gap = is_complete && self.current + 1 < answers.len();
-        self.undelivered()
-            .any(|index| has_filled_gap || self.delivered[index].is_some())
+        let is_before_last_page =
+            self.current + 1 == self.delivered.len() && self.delivered.contains(&None);
+        self.is_complete() && self.has_undelivered() && !is_before_last_page
+    }
+
+    /// Answers the question on the screen, whatever another window has saved for it since.
+    pub(crate) fn answer(&mut self, choice: usize) {
+        self.homework.answers[self.current] = Some(choice);
+        if let Some(saved) = &mut self.saved {
+            saved[self.current] = None;
+        }
     }
 
     pub(crate) fn is_saved(&self) -> bool {
