@@ -32,8 +32,9 @@ const QUESTIONS: &str = "questions.yaml";
 const CASES: u64 = 4;
 /// The settings of a problem whose words appear only after the answer.
 const FEEDBACK: [&str; 4] = ["say", "rule", "holds", "fails"];
-/// A claim tests a reason, and asks nothing. But the stored digests of these lessons cover theirs.
-const DIGESTED_WITH_CLAIMS: [&str; 4] = ["cassandra", "monotonic", "quorum", "timeouts"];
+/// A claim tests a reason, and asks nothing. But the stored digests of these lessons cover theirs,
+/// and `retries` has a step of that name.
+const DIGESTED_WITH_CLAIMS: [&str; 5] = ["cassandra", "monotonic", "quorum", "retries", "timeouts"];
 
 const KEEP_THE_EARLIER_FILE: &str = "\
 Homework of that version must keep its questions and its marks, so do not edit its folder.

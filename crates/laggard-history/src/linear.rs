@@ -20,6 +20,7 @@ mod hints;
 mod initial;
 mod listing;
 mod machine;
+mod minimal;
 mod parallel;
 mod plan;
 mod problem;
@@ -31,14 +32,15 @@ mod weaker;
 mod witness;
 mod zones;
 
+pub use minimal::Minimality;
+pub(crate) use minimal::minimize;
 pub use parallel::{
     HistoryVerdict, ObjectVerdict, OverallVerdict, ThreadCount, judge, judge_with_progress,
 };
 pub use problem::Budget;
 pub use sequential::judge_together;
 pub use weaker::{UnsupportedHistory, judge_model};
-pub(crate) use witness::minimize;
-pub use witness::{Minimality, Witness};
+pub use witness::Witness;
 
 pub use crate::{backtracking::ExhaustedResource, consistency::ConsistencyCheck};
 

@@ -7,6 +7,7 @@ mod home;
 pub mod participants;
 pub(crate) mod server_info;
 pub mod speaker_notes;
+mod told_fate;
 
-pub use fate::WriteFate;
 pub use home::PhonePlace;
+pub use told_fate::WriteFate;

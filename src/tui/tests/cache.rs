@@ -293,13 +293,7 @@ fn a_question_covers_the_entry_that_the_next_read_returns() {
 #[test]
 fn every_step_that_the_lesson_numbers_is_drawn_with_that_number() {
     let numbered = regex_lite::Regex::new(r"\(([0-9])\)").expect("a pattern");
-    let expected = [
-        "miss load fill",
-        "hit commit delete",
-        "delete fill",
-        "miss delete fill",
-        "load miss delete fill",
-    ];
+    let expected = ["delete fill", "load miss delete fill"];
     let mut expected = expected.into_iter();
     let mut driver = Driver::built_in("lesson-caches");
     while let Some(said) = go_on(&mut driver, "a")

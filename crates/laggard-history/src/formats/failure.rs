@@ -2,7 +2,8 @@
 //! as done.
 
 use super::{
-    fields::{Field, FieldValue, Fields, Scalar},
+    fields::{Field, FieldValue, Fields},
+    moment::Scalar,
     pair::parse_phase,
     place::{LineColumn, ParseResult, quoted},
 };

@@ -10,7 +10,7 @@ use strum::{EnumCount, IntoStaticStr};
 
 use super::{
     ignored::IgnoredParts,
-    moment::Moment,
+    moment::{Moment, Scalar},
     place::{LineColumn, ParseResult, quoted},
 };
 use crate::history::{HistoryOutcome, HistoryValue, Phase, is_read};
@@ -69,18 +69,6 @@ impl Field {
             (Phase::Return(_), _) => &[],
         }
     }
-}
-
-/// What a time or a remark says, in EDN or in JSON.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) enum Scalar<'a> {
-    /// Nil, or a value with nothing in it.
-    Empty,
-    Flag(bool),
-    Integer(i128),
-    Float(f64),
-    Word(&'a str),
-    Other,
 }
 
 pub(super) trait FieldValue: Display {

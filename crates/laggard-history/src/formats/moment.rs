@@ -2,13 +2,22 @@
 
 use std::time::UNIX_EPOCH;
 
-use super::{
-    fields::Scalar,
-    place::{LineColumn, ParseResult},
-};
+use super::place::{LineColumn, ParseResult};
 
 /// This leaves room for 64 bits before the point.
 const FRACTION_BITS: u32 = 60;
+
+/// What a time or a remark says, in EDN or in JSON.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) enum Scalar<'a> {
+    /// Nil, or a value with nothing in it.
+    Empty,
+    Flag(bool),
+    Integer(i128),
+    Float(f64),
+    Word(&'a str),
+    Other,
+}
 
 /// A time as a fixed-point number, because a float cannot tell the nanoseconds of today apart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -6,8 +6,8 @@
 //! its violation is one of the history, and does not depend on how long the history is.
 
 use super::{
+    minimal::{Attempts, Minimality, minimize},
     problem::{EncodedAction, EncodedHistory, EncodedOperation, ObjectEncoding},
-    witness::{Attempts, Minimality, minimize},
 };
 
 /// The largest number of operations by which an episode may begin before its culprit.

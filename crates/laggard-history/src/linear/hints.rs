@@ -6,9 +6,10 @@ use super::{
     decide::{CheckMethod, decide},
     problem::EncodedHistory,
     search::LinearizationResult,
-    witness::{action_text, may_explain},
 };
-use crate::history::{History, HistoryValue, InitialState, ObjectAction, ObjectHistory, Operation};
+use crate::history::{
+    History, HistoryValue, InitialState, ObjectAction, ObjectHistory, Operation, shortened,
+};
 
 /// The step budget of one attempt. `STEPS_PER_OPERATION` is added for each operation.
 const TRY_STEPS: u64 = 300_000;
@@ -159,4 +160,27 @@ fn kind(value: &HistoryValue) -> String {
         "number"
     };
     format!("the {kind} {}", value.short())
+}
+
+/// True if an action can have contributed to the value `saw`.
+pub(super) fn may_explain(action: &ObjectAction, saw: &HistoryValue) -> bool {
+    match (action, saw) {
+        (ObjectAction::Write(value) | ObjectAction::Cas(_, value), _) => value == saw,
+        (ObjectAction::Append(HistoryValue::Text(piece)), HistoryValue::Text(text)) => {
+            text.contains(piece.as_str())
+        }
+        (ObjectAction::Add(member), HistoryValue::Set(members)) => {
+            members.binary_search(member).is_ok()
+        }
+        (ObjectAction::Add(_), HistoryValue::Integer(_)) => true,
+        (ObjectAction::Remove(member), HistoryValue::Set(members)) => {
+            members.binary_search(member).is_err()
+        }
+        _ => false,
+    }
+}
+
+/// `read 1 on lines 3-4`.
+pub(super) fn action_text(operation: &Operation) -> String {
+    format!("{} on {}", shortened(&operation.to_text()), operation.lines)
 }

@@ -7,34 +7,20 @@
 
 use super::{
     Budget,
-    decide::{CheckMethod, decide, keep_only, known_at_return, search_near},
+    decide::{known_at_return, search_near},
     episode,
-    hints::Suspicion,
+    hints::{Suspicion, action_text, may_explain},
     machine::CounterState,
+    minimal::{Attempts, Minimality, minimize},
     problem::{EncodedHistory, ObjectEncoding},
-    search::LinearizationResult,
 };
 use crate::history::{
     History, HistoryValue, ObjectAction, ObjectHistory, ObjectModel, Operation, shortened,
 };
 
-/// The step budget of one attempt to leave operations out. The next constant limits all attempts
-/// together.
-const TRY_STEPS: u64 = 300_000;
-const TOTAL_TRY_STEPS: u64 = 5_000_000;
 /// A counter's history with more operations than this is not shrunk, because checking it without
 /// some of its additions costs too much.
 const MAX_COUNTER_OPERATIONS: usize = 200;
-
-/// Tells if every operation of a witness is needed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Minimality {
-    /// Without any one of them, a valid order exists. The write of the value that the culprit saw
-    /// is always kept.
-    Proved,
-    /// The proof would have cost too much.
-    Unproved,
-}
 
 /// The operations that show a violation, by invocation, and the explanation.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,7 +45,7 @@ pub(super) fn shrink(
     if kind.is_counter() && ops.len() > MAX_COUNTER_OPERATIONS {
         return (known_at_return(ops, culprit), Minimality::Unproved);
     }
-    let mut attempts = Attempts { memory, spent: 0 };
+    let mut attempts = Attempts::new(memory);
     if let Some(found) = episode::witness(problem, culprit, &mut attempts) {
         return found;
     }
@@ -69,70 +55,6 @@ pub(super) fn shrink(
         shown.unwrap_or_else(|| known_at_return(ops, culprit)),
         is_violated,
     )
-}
-
-/// The attempts to leave operations out, which share a budget.
-pub(super) struct Attempts {
-    memory: usize,
-    spent: u64,
-}
-
-impl Attempts {
-    /// Returns whether the operations `kept` alone have no order, or `None` if the answer would
-    /// cost too much.
-    pub(super) fn is_violated(&mut self, problem: &EncodedHistory, kept: &[u32]) -> Option<bool> {
-        if self.spent > TOTAL_TRY_STEPS {
-            return None;
-        }
-        let ops = keep_only(&problem.ops, kept);
-        let budget = Budget {
-            steps: TRY_STEPS,
-            memory: self.memory,
-        };
-        let decided = decide(&problem.kind, &ops, budget, CheckMethod::Best);
-        self.spent += decided.steps + ops.len() as u64 / 4;
-        match decided.result {
-            LinearizationResult::NoOrder { .. } => Some(true),
-            LinearizationResult::Order => Some(false),
-            LinearizationResult::Exhausted(_) => None,
-        }
-    }
-}
-
-/// Leaves out parts of `kept`, the earliest first, as long as the rest is still a violation. `is_violated` returns `None`
-/// if it cannot tell.
-pub(crate) fn minimize(
-    mut kept: Vec<u32>,
-    mut is_violated: impl FnMut(&[u32]) -> Option<bool>,
-) -> (Vec<u32>, Minimality) {
-    let mut chunk = kept.len().div_ceil(2);
-    loop {
-        // The last pass tries single operations. It proves minimality, because an operation that a
-        // larger set needs is also needed by each subset.
-        let mut smallest = Minimality::Proved;
-        let mut start = 0;
-        while start < kept.len() {
-            let end = kept.len().min(start + chunk);
-            let rest = [&kept[..start], &kept[end..]].concat();
-            let is_still_violated = if rest.is_empty() {
-                Some(false)
-            } else {
-                is_violated(&rest)
-            };
-            match is_still_violated {
-                Some(true) => kept = rest,
-                Some(false) => start = end,
-                None => {
-                    start = end;
-                    smallest = Minimality::Unproved;
-                }
-            }
-        }
-        if chunk <= 1 {
-            return (kept, smallest);
-        }
-        chunk = chunk.min(kept.len()).div_ceil(2).max(1);
-    }
 }
 
 /// Explains a witness, with a hint if a mistake of the test accounts for it.
@@ -203,24 +125,6 @@ fn bounds_text(history: &History, object: &ObjectHistory, read: usize) -> Option
                 format!("The additions before and during it allow only {least} to {most}.")
             }
         })
-}
-
-/// True if an action can have contributed to the value `saw`.
-pub(super) fn may_explain(action: &ObjectAction, saw: &HistoryValue) -> bool {
-    match (action, saw) {
-        (ObjectAction::Write(value) | ObjectAction::Cas(_, value), _) => value == saw,
-        (ObjectAction::Append(HistoryValue::Text(piece)), HistoryValue::Text(text)) => {
-            text.contains(piece.as_str())
-        }
-        (ObjectAction::Add(member), HistoryValue::Set(members)) => {
-            members.binary_search(member).is_ok()
-        }
-        (ObjectAction::Add(_), HistoryValue::Integer(_)) => true,
-        (ObjectAction::Remove(member), HistoryValue::Set(members)) => {
-            members.binary_search(member).is_err()
-        }
-        _ => false,
-    }
 }
 
 pub(super) fn contradiction_text(culprit: &Operation) -> String {
@@ -343,11 +247,6 @@ fn is_before(a: &Operation, b: &Operation) -> bool {
 fn value_after(operation: &Operation) -> Option<&HistoryValue> {
     let action = operation.action.as_ref();
     action.written_value().or(action.observed_value())
-}
-
-/// `read 1 on lines 3-4`.
-pub(super) fn action_text(operation: &Operation) -> String {
-    format!("{} on {}", shortened(&operation.to_text()), operation.lines)
 }
 
 /// `process 0 had written 1 on lines 3-4`.

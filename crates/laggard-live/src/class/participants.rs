@@ -35,7 +35,7 @@ use tokio::sync::watch;
 use voting::EarlierRound;
 pub use voting::{AnswerState, ClassQuestion, QuestionPlace, RoundId, RoundResult, VoteKind};
 
-use super::fate::ToldFate;
+use super::told_fate::ToldFate;
 
 /// Limits the list of participants, which includes removed ones. At this length, each new
 /// participant replaces the oldest removed one.

@@ -93,8 +93,11 @@ pub(super) fn read(
             Outcome::Unknown if function != "read" => HistoryOutcome::Unknown,
             Outcome::Unknown | Outcome::Fail => HistoryOutcome::Fail,
         };
-        let returned = one.returned.map(|point| point.order);
-        let returned = returned.filter(|_| outcome != HistoryOutcome::Unknown);
+        let returned = if outcome == HistoryOutcome::Unknown {
+            None
+        } else {
+            one.returned.map(|point| point.order)
+        };
         operations.push(RecordedOperation {
             process: lanes.assign(&one.client, invoked, returned),
             function: function.to_owned(),

@@ -11,9 +11,10 @@ use crate::{
     history::{History, ObjectHistory, Operation},
     linear::{
         Budget, ConsistencyCheck, HistoryVerdict, ObjectVerdict, ThreadCount, Witness, judge,
+        minimal::minimize,
         problem::{EncodedAction, EncodedHistory, ObjectEncoding},
         witness,
-        witness::{contradiction_text, minimize},
+        witness::contradiction_text,
     },
     models::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, decide},
 };

@@ -6,11 +6,8 @@ use rand::{RngExt as _, SeedableRng as _};
 
 use super::*;
 use crate::linear::{
-    ExhaustedResource,
-    decide::keep_only,
-    problem::EncodedHistory,
-    witness::{Minimality, shrink},
-    zones,
+    ExhaustedResource, decide::keep_only, minimal::Minimality, problem::EncodedHistory,
+    witness::shrink, zones,
 };
 
 /// The number of kinds of small histories: six objects, with a known initial value and with any.
