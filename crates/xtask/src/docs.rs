@@ -3,26 +3,28 @@
 //! HTML comments, which readers do not see, mark those parts:
 //!
 //! - The text between `<!-- NAME -->` and `<!-- /NAME -->` comes from a function in [`parts`].
-//! - `<!-- run -->` precedes a code block of commands with their output. See [`examples`].
+//! - `<!-- run -->` precedes a code block of commands with their output. See [`laggard_transcript`].
 //! - `<!-- file: NAME -->` precedes a code block that those commands can read as a file.
 
-mod examples;
 mod fixes;
 mod http;
 mod limits;
 mod markdown;
 mod presets;
-mod shell;
 mod staleness;
 mod systems;
 mod tables;
 
-use std::fs;
+use std::{fs, path::Path};
 
 use anyhow::{Context as _, Result};
+use laggard_transcript::{Shell, quoted_file, refresh};
 
-use self::{examples::Runner, markdown::Part, shell::Shell};
-use crate::repository::{GeneratedFile, read, root};
+use self::markdown::Part;
+use crate::{
+    repository::{GeneratedFile, read, root},
+    stand_in,
+};
 
 /// The folders whose Markdown files are pages of the book.
 const BOOK_FOLDERS: [&str; 2] = ["docs", "docs/tutorials"];
@@ -44,9 +46,17 @@ const PICTURES: [(&str, &str); 7] = [
 
 /// Returns every page as it should be, and the pictures that `laggard export` draws.
 pub(crate) fn generate() -> Result<Vec<GeneratedFile>> {
-    let mut paths = pages_in(&BOOK_FOLDERS)?;
+    let (_link_folder, program) = stand_in::link()?;
+    let mut paths = book_pages()?;
     paths.push("README.md".to_owned());
-    let mut files = refresh(paths, Shell::run)?;
+
+    let mut files = Vec::new();
+    for path in paths {
+        let shell = Shell::new(&program, &root())?;
+        let text =
+            refresh(&read(&path)?, &shell, Shell::run).with_context(|| format!("in {path}"))?;
+        files.push(GeneratedFile { path, text });
+    }
 
     for part in parts()? {
         let page = files
@@ -56,27 +66,13 @@ pub(crate) fn generate() -> Result<Vec<GeneratedFile>> {
         part.insert_into(&mut page.text)?;
     }
 
-    files.extend(pictures()?);
+    files.extend(pictures(&program)?);
     Ok(files)
 }
 
-/// Returns each transcript of the command line's tests, with the present output of its commands.
-pub(crate) fn transcripts() -> Result<Vec<GeneratedFile>> {
-    refresh(pages_in(&["tests/transcripts"])?, Shell::transcribe)
-}
-
-fn refresh(paths: Vec<String>, run: Runner) -> Result<Vec<GeneratedFile>> {
-    let mut files = Vec::new();
-    for path in paths {
-        let text = examples::refresh(&read(&path)?, run).with_context(|| format!("in {path}"))?;
-        files.push(GeneratedFile { path, text });
-    }
-    Ok(files)
-}
-
-fn pages_in(folders: &[&str]) -> Result<Vec<String>> {
+fn book_pages() -> Result<Vec<String>> {
     let mut paths = Vec::new();
-    for folder in folders {
+    for folder in BOOK_FOLDERS {
         for entry in fs::read_dir(root().join(folder))? {
             let entry = entry?;
             if entry.path().extension().is_some_and(|end| end == "md") {
@@ -99,13 +95,13 @@ fn parts() -> Result<Vec<Part>> {
     Ok(parts)
 }
 
-fn pictures() -> Result<Vec<GeneratedFile>> {
-    let shell = Shell::new()?;
+fn pictures(program: &Path) -> Result<Vec<GeneratedFile>> {
+    let shell = Shell::new(program, &root())?;
     for (page, name) in [
         ("docs/retries.md", "like.yaml"),
         ("docs/tutorials/stale-read.md", "profile.yaml"),
     ] {
-        shell.add_file(name, examples::file(&read(page)?, name)?)?;
+        shell.add_file(name, quoted_file(&read(page)?, name)?)?;
     }
 
     let mut files = Vec::new();

@@ -19,8 +19,6 @@ use crate::{package::PackageArgs, repository::Mode};
 enum Task {
     /// Regenerate the tables and the quoted outputs in README.md and docs/
     Docs(GenerateArgs),
-    /// Run the commands in tests/transcripts, and store their output
-    Transcripts(GenerateArgs),
     /// Regenerate the JSON Schema of presets and the description of the HTTP interface
     Schema(GenerateArgs),
     /// Build a package in target/packages
@@ -47,9 +45,6 @@ fn main() -> Result<ExitCode> {
 
     match Task::parse() {
         Task::Docs(args) => repository::update(&docs::generate()?, args.mode(), "docs")?,
-        Task::Transcripts(args) => {
-            repository::update(&docs::transcripts()?, args.mode(), "transcripts")?;
-        }
         Task::Schema(args) => repository::update(&schema::generate()?, args.mode(), "schema")?,
         Task::Package(args) => package::build(&args)?,
     }

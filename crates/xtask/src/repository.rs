@@ -6,6 +6,7 @@ use std::{
 };
 
 use anyhow::{Context as _, Result, ensure};
+use laggard_transcript::first_difference;
 
 /// What to do with a generated file that is out of date.
 #[derive(Clone, Copy)]
@@ -53,7 +54,7 @@ pub(crate) fn update(files: &[GeneratedFile], mode: Mode, task: &str) -> Result<
         }
         match mode {
             Mode::Write => write(&root().join(&file.path), &file.text)?,
-            Mode::Check => outdated.push(first_difference(file, &stored)),
+            Mode::Check => outdated.push(first_difference(&file.path, &stored, &file.text)),
         }
     }
     ensure!(
@@ -62,21 +63,4 @@ pub(crate) fn update(files: &[GeneratedFile], mode: Mode, task: &str) -> Result<
         outdated.join("\n")
     );
     Ok(())
-}
-
-/// Names the first line in which `file` differs from its `stored` text, with the heading above it.
-fn first_difference(file: &GeneratedFile, stored: &str) -> String {
-    let pairs = stored.lines().zip(file.text.lines());
-    let equal = pairs.take_while(|(old, new)| old == new).count();
-    let above = stored.lines().take(equal);
-    let heading = above
-        .filter(|line| line.starts_with("## "))
-        .last()
-        .unwrap_or_default();
-    let [old, new] = [stored, &file.text].map(|text| text.lines().nth(equal).unwrap_or_default());
-    format!(
-        "{}:{} {heading}\n-{old:.200}\n+{new:.200}",
-        file.path,
-        equal + 1
-    )
 }

@@ -18,12 +18,6 @@ fn the_docs_are_up_to_date() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "the examples need a Unix shell")]
-fn each_command_of_a_transcript_prints_what_is_stored() {
-    assert_up_to_date("transcripts");
-}
-
-#[test]
 #[ignore = "needs a build with schemas"]
 fn the_schemas_are_up_to_date() {
     assert_up_to_date("schema");

@@ -6,16 +6,19 @@
 
 use anyhow::{Context as _, Result};
 
-use super::shell::Shell;
+use crate::shell::Shell;
 
 const FENCE: &str = "```";
 
 /// Runs a command line, and returns what a page shows of it.
-pub(super) type Runner = fn(&Shell, &str) -> Result<String>;
+pub type Runner = fn(&Shell, &str) -> Result<String>;
 
 /// Returns `page` with the present output of each of its commands.
-pub(super) fn refresh(page: &str, run: Runner) -> Result<String> {
-    let shell = Shell::new()?;
+///
+/// # Errors
+///
+/// Fails if no code block follows a marker, or if `run` fails.
+pub fn refresh(page: &str, shell: &Shell, run: Runner) -> Result<String> {
     let mut refreshed = String::new();
     let mut rest = page;
 
@@ -29,7 +32,7 @@ pub(super) fn refresh(page: &str, run: Runner) -> Result<String> {
         } else if line == "<!-- run -->" {
             let block = CodeBlock::first_in(rest)?;
             refreshed.push_str(block.before);
-            refreshed.push_str(&transcript(&shell, run, block.content)?);
+            refreshed.push_str(&transcript(shell, run, block.content)?);
             rest = block.after;
         }
     }
@@ -38,11 +41,29 @@ pub(super) fn refresh(page: &str, run: Runner) -> Result<String> {
 }
 
 /// Returns the content of the code block that `page` marks as the file `name`.
-pub(super) fn file<'a>(page: &'a str, name: &str) -> Result<&'a str> {
+///
+/// # Errors
+///
+/// Fails if the page has no such block.
+pub fn quoted_file<'a>(page: &'a str, name: &str) -> Result<&'a str> {
     let (_, rest) = page
         .split_once(&format!("<!-- file: {name} -->"))
         .with_context(|| format!("the page has no file {name}"))?;
     Ok(CodeBlock::first_in(rest)?.content)
+}
+
+/// Names the first line in which the `present` text of the file at `path` differs from its `stored`
+/// text, with the heading above it.
+pub fn first_difference(path: &str, stored: &str, present: &str) -> String {
+    let pairs = stored.lines().zip(present.lines());
+    let equal = pairs.take_while(|(old, new)| old == new).count();
+    let above = stored.lines().take(equal);
+    let heading = above
+        .filter(|line| line.starts_with("## "))
+        .last()
+        .unwrap_or_default();
+    let [old, new] = [stored, present].map(|text| text.lines().nth(equal).unwrap_or_default());
+    format!("{path}:{} {heading}\n-{old:.200}\n+{new:.200}", equal + 1)
 }
 
 /// Returns NAME if `line` is `<!-- file: NAME -->`.
@@ -73,11 +94,15 @@ struct CodeBlock<'a> {
 
 impl<'a> CodeBlock<'a> {
     fn first_in(text: &'a str) -> Result<Self> {
-        let fence = text.find(FENCE).context("no code block follows a marker")?;
-        let fence_length = text[fence..].find('\n').context("a code block is empty")?;
-        let (before, rest) = text.split_at(fence + fence_length + 1);
+        let start = text.find(FENCE).context("no code block follows a marker")?;
+        let (opening, _) = text[start..]
+            .split_once('\n')
+            .context("a code block is empty")?;
+        let (before, rest) = text.split_at(start + opening.len() + 1);
 
-        let end = rest.find(FENCE).context("a code block does not end")?;
+        // A block that quotes a fence has a longer one.
+        let fence = opening.trim_end_matches(|sign| sign != '`');
+        let end = rest.find(fence).context("a code block does not end")?;
         let (content, after) = rest.split_at(end);
         Ok(Self {
             before,
@@ -89,7 +114,14 @@ impl<'a> CodeBlock<'a> {
 
 #[cfg(all(test, unix))]
 mod tests {
-    use super::{Shell, refresh};
+    use std::path::Path;
+
+    use super::{Result, Shell, refresh};
+
+    fn refreshed(page: &str) -> Result<String> {
+        let shell = Shell::new(Path::new("/nowhere/laggard"), Path::new("/nowhere"))?;
+        refresh(page, &shell, Shell::run)
+    }
 
     #[test]
     fn only_marked_blocks_get_the_output_of_their_commands() {
@@ -100,11 +132,17 @@ mod tests {
                  ```console\n$ cat a.txt\nold\n```\n"
             )
         };
-        assert_eq!(refresh(&page("old"), Shell::run).unwrap(), page("new"));
+        assert_eq!(refreshed(&page("old")).unwrap(), page("new"));
     }
 
     #[test]
     fn a_command_that_is_refused_is_an_error() {
-        assert!(refresh("<!-- run -->\n```console\n$ exit 2\n```\n", Shell::run).is_err());
+        assert!(refreshed("<!-- run -->\n```console\n$ exit 2\n```\n").is_err());
+    }
+
+    #[test]
+    fn a_longer_fence_can_quote_a_fence() {
+        let page = "<!-- run -->\n````console\n$ echo '```'\n```\n````\n";
+        assert_eq!(refreshed(page).unwrap(), page);
     }
 }
