@@ -42,6 +42,10 @@ pub(crate) fn without_confinement_warning(report: &str) -> String {
     warning.replace_all(report, replace).into_owned()
 }
 
+/// The error message of a command that has exited with status 2.
+#[derive(Debug)]
+pub(crate) struct Refusal(pub(crate) String);
+
 /// Runs a command, and waits for its end.
 pub(crate) trait RunToEnd {
     /// Returns the exit status and both streams, and checks nothing.
@@ -56,6 +60,9 @@ pub(crate) trait RunToEnd {
 
     /// Returns the error message of a command that must exit with status 2 and print no result.
     fn refusal(&mut self) -> String;
+
+    /// Returns the standard output of a command that must be refused, or exit with one of `statuses`.
+    fn printed_or_refusal(&mut self, statuses: &[i32]) -> Result<String, Refusal>;
 }
 
 impl RunToEnd for Command {
@@ -80,6 +87,16 @@ impl RunToEnd for Command {
         assert!(message.starts_with("error: "), "{message}");
         assert!(!message.contains("panicked"), "{message}");
         message
+    }
+
+    #[track_caller]
+    fn printed_or_refusal(&mut self, statuses: &[i32]) -> Result<String, Refusal> {
+        let output = self.finish();
+        match output.status.code() {
+            Some(2) => Err(Refusal(text(&output.stderr))),
+            Some(status) if statuses.contains(&status) => Ok(text(&output.stdout)),
+            _ => panic!("{self:?} ends with {output:?}"),
+        }
     }
 }
 

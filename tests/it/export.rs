@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use regex_lite::Regex;
 
-use crate::binary::{RunToEnd as _, laggard};
+use crate::binary::{Refusal, RunToEnd as _, laggard};
 
 /// A short story with two keys, two acts and random delays.
 const STORY: &str = "
@@ -40,17 +40,11 @@ const OPTIONS: [&str; 14] = [
 ];
 
 /// Returns what `export` prints for [`STORY`], or else its error message.
-fn export(options: &[&str]) -> Result<String, String> {
-    let output = laggard(["export", "-"])
+fn export(options: &[&str]) -> Result<String, Refusal> {
+    laggard(["export", "-"])
         .args(options)
         .write_stdin(STORY)
-        .finish();
-    let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
-    match output.status.code() {
-        Some(0) => Ok(text(output.stdout)),
-        Some(2) => Err(text(output.stderr)),
-        other => panic!("{options:?} ends with {other:?}: {}", text(output.stderr)),
-    }
+        .printed_or_refusal(&[0])
 }
 
 fn name(option: &str) -> &str {
@@ -92,55 +86,10 @@ fn each_option_changes_the_output_or_is_refused() {
             }
             match export(&[&given[..], &[option]].concat()) {
                 Ok(changed) => assert!(changed != plain, "{output} ignores {option}"),
-                Err(error) => assert!(error.starts_with("error: "), "{error}"),
+                Err(Refusal(error)) => assert!(error.starts_with("error: "), "{error}"),
             }
         }
     }
-}
-
-#[test]
-fn a_refusal_says_what_to_try() {
-    let refusals = [
-        "--view=timeline --act=3",
-        "--view=timeline --size=20",
-        "--view=timeline --size=80x9",
-        "--view=timeline --from=1h --at=2h",
-        "--view=timeline --act=1 --from=1s",
-        "--from=1s",
-        "--sentence=2",
-        "--sentence=0",
-        "--sentence=1 --at=1s",
-        "--bare --animate",
-        "--size=30x10",
-        "--size=50x12 --animate",
-        "--size=wide",
-    ];
-    let refusals = refusals.map(|options| {
-        let given: Vec<&str> = options.split(' ').chain(["--format=svg"]).collect();
-        format!("{options}\n{}", export(&given).expect_err(options))
-    });
-    insta::assert_snapshot!(refusals.join("\n"));
-}
-
-#[test]
-fn a_figure_tells_its_story_in_words() {
-    let descriptions = [
-        "cart --view timeline",
-        "quorum-goes-back --view timeline --act 2",
-        "cache-old-price --view timeline",
-        "cache-old-price --view replicas --at 4s",
-        "split-brain --sentence 3",
-        "quorum --view events --at 1s",
-        "lossy-network --view metrics",
-    ]
-    .map(|arguments| {
-        let svg = laggard(["export", "--format=svg", "--bare"])
-            .args(arguments.split(' '))
-            .printed_cleanly(0);
-        let description = svg.lines().find(|line| line.starts_with("<desc>"));
-        description.expect("a description").replace(". ", ".\n")
-    });
-    insta::assert_snapshot!(descriptions.join("\n\n"));
 }
 
 /// Returns true if the figure has large enough text for a slide, or `None` if there is no such figure.

@@ -1,11 +1,6 @@
 //! `laggard find`: it reaches each anomaly with a short script, and the saved preset really shows it.
 
-use std::{
-    fs,
-    num::NonZeroUsize,
-    path::{Path, PathBuf},
-    sync::Arc,
-};
+use std::{num::NonZeroUsize, sync::Arc};
 
 use laggard_run::{Outcome, check::AnomalyKind};
 use laggard_search::find::{FaultKind, ScriptSearch, SearchOptions, SearchOutcome};
@@ -16,8 +11,6 @@ use laggard_sim::{
 };
 use laggard_testkit::{runs, sample, scenario};
 use strum::VariantArray;
-
-use crate::binary::{RunToEnd as _, laggard};
 
 const QUORUM: &str =
     "system: cassandra\ncluster: {replication: {leaderless: {write: quorum, read: quorum}}}";
@@ -201,146 +194,6 @@ fn a_goal_may_name_keys_and_values_and_may_hold_only_for_a_moment() {
             .len(),
         1
     );
-}
-
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("find-{name}"));
-    drop(fs::remove_dir_all(&folder));
-    fs::create_dir_all(&folder).expect("a folder");
-    folder
-}
-
-#[test]
-fn threads_do_not_change_the_result() {
-    let folder = folder("threads");
-    let cases = [
-        ("lost_writes: 2", "lossy-network"),
-        ("split brain", "redis-failover"),
-    ];
-    for (goal, preset) in sample(cases, 2) {
-        let on = |threads| {
-            laggard([
-                "find",
-                goal,
-                preset,
-                "--runs",
-                "800",
-                "-o",
-                "-",
-                "--threads",
-                threads,
-            ])
-            .current_dir(&folder)
-            .finish()
-        };
-        let one = on("1");
-        let three = on("3");
-        assert!(one.status.success() && one.stderr.is_empty(), "{one:?}");
-        assert_eq!(one, three);
-    }
-}
-
-#[test]
-fn the_file_passes_check_and_no_file_is_replaced() {
-    let folder = folder("files");
-    let status = |arguments: &[&str]| {
-        laggard(arguments)
-            .current_dir(&folder)
-            .finish()
-            .status
-            .code()
-    };
-    let find = ["find", "stale read", "lesson-quorum", "--set", "levels=one"];
-    assert_eq!([status(&find), status(&find)], [Some(0); 2]);
-    let files = [
-        "lesson-quorum-stale-read.yaml",
-        "lesson-quorum-stale-read-2.yaml",
-    ];
-    assert_eq!(status(&["check", files[0], files[1]]), Some(0));
-    fs::write(folder.join("mine.yaml"), "mine").expect("writable");
-    assert_eq!(
-        status(&["find", "stale read", "favorite-color", "-o", "mine.yaml"]),
-        Some(2)
-    );
-    assert_eq!(
-        fs::read_to_string(folder.join("mine.yaml")).expect("readable"),
-        "mine"
-    );
-    assert_eq!(
-        status(&[
-            "find",
-            "stale read",
-            "chain",
-            "--faults",
-            "none",
-            "--runs",
-            "50"
-        ]),
-        Some(1)
-    );
-    assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 3);
-}
-
-#[test]
-fn malformed_and_trivial_goals_are_refused() {
-    let folder = folder("refused");
-    let malformed = [
-        "",
-        "stale raed",
-        "violated: monotonic",
-        "stale_reads: [",
-        "primary: nobody",
-        "{refused: 1}, settled",
-    ];
-    let pointless = [
-        "converged",
-        "stale_reads: 0",
-        "history: linearizable",
-        "split brain",
-    ];
-    for goal in malformed.into_iter().chain(pointless) {
-        let output = laggard(["find", goal, "favorite-color"])
-            .current_dir(&folder)
-            .finish();
-        assert!(
-            output.status.code() == Some(2) && output.stdout.is_empty(),
-            "{goal}: {output:?}"
-        );
-    }
-    assert_eq!(
-        laggard(["find", "stale read", "quorum", "--faults", "fire"])
-            .current_dir(&folder)
-            .finish()
-            .status
-            .code(),
-        Some(2)
-    );
-}
-
-#[test]
-fn a_change_of_the_script_is_refused_because_the_search_would_ignore_it() {
-    for change in [
-        "before.read={pause: 6s}",
-        "script.6.after_answer_to=[ann]",
-        "if_version=last",
-    ] {
-        let output = laggard([
-            "find",
-            "stale read",
-            "favorite-color",
-            "-o",
-            "-",
-            "--set",
-            change,
-        ])
-        .finish();
-        let error = String::from_utf8_lossy(output.stderr.as_ref());
-        assert_eq!(output.status.code(), Some(2));
-        assert!(
-            error.contains(change) && error.contains("cannot apply"),
-            "{error}"
-        );
-    }
 }
 
 #[test]

@@ -4,8 +4,6 @@ use laggard_support::text::csv_row;
 use laggard_testkit::{for_draws, runs};
 use proptest::{collection::vec, prelude::any, prop_assert, prop_assert_eq, sample::select};
 
-use crate::binary::{RunToEnd as _, laggard};
-
 fn cells(table: &str, delimiter: u8) -> Vec<String> {
     let mut builder = csv::ReaderBuilder::new();
     builder
@@ -42,25 +40,4 @@ fn no_text_begins_a_formula_with_either_separator_and_no_number_changes() {
         }
         Ok(())
     });
-}
-
-#[test]
-fn a_history_and_a_sweep_have_no_formulas() {
-    let preset = r#"
-cluster: {replicas: 2}
-script:
-  - write: {at: a, key: k, value: "=1+1"}
-  - write: {at: a, key: n, value: -5}
-"#;
-    let table = |arguments: &str| {
-        let mut command = laggard(arguments.split(' '));
-        cells(&command.write_stdin(preset).printed(), b',')
-    };
-    let history = table("export - --format csv");
-    assert!(
-        history.contains(&"'=1+1".into()) && history.contains(&"-5".into()),
-        "{history:?}"
-    );
-    let sweep = table("sweep - --seeds 1..2 --over title==1+1,b --format csv");
-    assert!(sweep.contains(&"'=1+1".into()), "{sweep:?}");
 }

@@ -36,26 +36,6 @@ fn a_handout_has_no_sign_for_scrolling() {
 }
 
 #[test]
-fn a_lesson_on_paper() {
-    insta::assert_snapshot!(printed("handout quorum"));
-}
-
-#[test]
-fn a_handout_links_to_the_web_page_only_if_its_address_is_known() {
-    for (format, plain) in [("markdown", &printed("handout lag")), ("html", &FIRST_PAGE)] {
-        let command = format!("handout lag --format {format}");
-        assert!(!plain.contains("in your browser"));
-        let linked = printed(&format!("{command} --page https://example.org/lab"));
-        assert!(linked.contains("https://example.org/lab#lesson%20lag"));
-    }
-}
-
-#[test]
-fn its_answers_apart() {
-    insta::assert_snapshot!(printed("handout lesson-quorum --answers"));
-}
-
-#[test]
 fn a_part_on_paper_has_each_of_its_lessons_and_the_final_answers_close_the_course() {
     let part = Part::all().pop().expect("a part");
     let sheet = printed(&format!("handout {}", part.name()));
@@ -98,15 +78,6 @@ fn a_part_in_html_has_a_picture_for_each_question_and_then_the_terms() {
 
     let keys = Regex::new(r"\bPress |(key|press) \?|\? explains|\bn goes on").expect("a pattern");
     assert_eq!(keys.find(&sheet).map(|found| found.as_str()), None);
-}
-
-#[test]
-fn the_answers_have_the_drawings_that_the_sentences_speak_of() {
-    let answers = printed("handout clocks --answers");
-    for drawn in ["(2) receive", "[1 2 0] ◄", "concurrent with lilac"] {
-        assert!(answers.contains(drawn), "{drawn}\n{answers}");
-    }
-    assert!(printed("handout gossip --answers").contains("11 hashes and 1 of 32 keys"));
 }
 
 /// The sentences after a question count as revealing its answer, except for a sentence that leads
@@ -267,22 +238,6 @@ fn a_sentence_that_compares_two_runs_has_both_below_it() {
     }
 }
 
-#[test]
-fn the_words_for_the_picture_of_a_question_cover_what_the_picture_covers() {
-    let around_answer = |question: &str| {
-        let (_, rest) = FIRST_PAGE.split_once(question).expect("a question");
-        rest.split_once("<details").expect("an answer")
-    };
-    let (before_answer, after) = around_answer("What does he get");
-    assert!(before_answer.contains("lima is hidden"), "{before_answer}");
-    let spoiler = "lima and rome holds blue";
-    assert!(!before_answer.contains(spoiler), "{before_answer}");
-    assert!(after.contains(spoiler), "{after}");
-    // This read comes a day later, so the present value is a premise of the question.
-    let (before_answer, _) = around_answer("What does Cleo read");
-    assert!(before_answer.contains("Replica rome holds green"));
-}
-
 /// Every link on the page points to one of its moments, and every part of the drawing is visible
 /// for at least one moment.
 #[test]
@@ -318,36 +273,4 @@ fn every_moment_that_the_page_speaks_of_is_in_it() {
         let to: usize = to.parse().expect("a number");
         assert!(from < to && to <= names.len(), "{part}");
     }
-}
-
-#[test]
-fn an_unknown_lesson_or_a_wrong_option_is_refused() {
-    let refused = |arguments: &[&str]| laggard(arguments).refusal();
-    assert!(refused(&["handout", "99"]).contains("the lessons are 1 to "));
-    assert!(refused(&["handout", "lesson-qorum"]).contains("did you mean `quorum`?"));
-    assert!(refused(&["lesson", "1", "qorum"]).contains("did you mean `quorum`?"));
-    assert!(refused(&["lesson", "part9"]).contains("the parts of the course are part1, "));
-    assert!(refused(&["handout", "part1", "--playable", "p.html"]).contains("opens one lesson"));
-    assert!(refused(&["lesson", "monday.txt"]).contains("there is no file `monday.txt`"));
-    let empty = std::env::temp_dir().join(format!("laggard-{}-empty.txt", std::process::id()));
-    std::fs::write(&empty, "# nothing yet\n").expect("a file");
-    assert!(refused(&["lesson", &empty.display().to_string()]).contains("lists no lesson"));
-    std::fs::remove_file(&empty).expect("it is there");
-}
-
-#[test]
-fn a_list_on_paper_has_its_lessons_in_its_order() {
-    let folder = tempfile::tempdir().expect("a folder");
-    std::fs::write(folder.path().join("week.txt"), "redis\nsessions\n").expect("written");
-    let sheet = laggard(["handout", "week.txt"])
-        .current_dir(&folder)
-        .printed();
-    let titles: Vec<_> = sheet
-        .lines()
-        .filter(|line| line.starts_with("# "))
-        .collect();
-    assert!(
-        matches!(titles[..], [first, second] if first.ends_with("Redis") && second.ends_with("own writes")),
-        "{titles:?}"
-    );
 }

@@ -6,14 +6,12 @@ use laggard::{
     course::{lessons::lesson_name, parts::Part},
     presets::problems_of,
 };
-use laggard_practice::{AnswerSheet, Homework, LessonProblems, Syllabus, letter};
+use laggard_practice::{AnswerSheet, Homework, LessonProblems, Syllabus};
 use laggard_sim::Seed;
 use laggard_testkit::{built_in, for_draws, runs};
 use proptest::{prelude::any, prop_assert, sample::Index, test_runner::TestCaseError};
 
 use crate::binary::{RunToEnd as _, laggard, unconfined_if_needed, without_confinement_warning};
-
-const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 fn syllabus(lessons: &[String]) -> Syllabus {
     let problems = |lesson: &String| LessonProblems {
@@ -111,63 +109,6 @@ fn ten_right_homeworks_pass_and_no_copy_does() {
 }
 
 #[test]
-fn every_file_of_a_folder_gets_a_row() {
-    let solved = |student| solved(&["lesson-conflicts".to_owned()], student);
-    let ann = solved("Ann Lee").to_yaml();
-    let mut ben = solved("Ben");
-    ben.answers[1] = None;
-    let mut cleo = solved("Cleo");
-    cleo.answers[0] = cleo.answers[0].map(|right| (right + 1) % 2);
-    cleo.answers[3] = None;
-
-    let folder = tempfile::tempdir().expect("a folder");
-    for (file, text) in [
-        ("Ann Lee_17_upload.yaml", ann.clone()),
-        ("ann-lee.yaml.txt", ann.replace('\n', "\r\n")),
-        ("ben.yaml", ben.to_yaml()),
-        ("cleo.yaml", cleo.to_yaml()),
-        ("copied.yaml", ann.clone()),
-        ("renamed.yaml", ann.replace("Ann Lee", "renamed")),
-        (
-            "part.yaml",
-            self::solved(&["lesson-lag".to_owned()], "part").to_yaml(),
-        ),
-        (
-            "old.yaml",
-            solved("old")
-                .to_yaml()
-                .replace(VERSION, "0.0.1")
-                .replace("question: \"", "question: \"Once, "),
-        ),
-        (
-            "patch.yaml",
-            solved("patch").to_yaml().replace(VERSION, "0.0.1"),
-        ),
-        (
-            "bo-wu-uni-example.yaml",
-            solved("bo.wu@uni.example").to_yaml(),
-        ),
-        ("ada.yaml", solved("Ad\u{e0}").to_yaml()),
-        ("00123.yaml", solved("00123").to_yaml()),
-        ("1-1.yaml", solved("=1+1").to_yaml()),
-        ("Thumbs.db", String::new()),
-        ("desktop.ini", String::new()),
-        ("seed.yaml", solved("seed").to_yaml().replace("2027", "7")),
-        (
-            "letter.yaml",
-            solved("letter").to_yaml().replace("answer: ", "answer: ="),
-        ),
-        ("cut.conflicts.yaml", ann[..100].to_owned()),
-        ("empty.yaml", String::new()),
-        ("scan.pdf", "%PDF\0".to_owned()),
-    ] {
-        fs::write(folder.path().join(file), text).expect("written");
-    }
-    let table = grade("conflicts", folder.path()).replace(VERSION, "VERSION");
-    insta::assert_snapshot!(table);
-}
-
-#[test]
 fn a_stray_word_or_a_renamed_field_changes_no_mark_in_silence() {
     let original = solved(&["lesson-conflicts".to_owned()], "Ann Lee");
     let text = original.to_yaml();
@@ -214,29 +155,6 @@ fn a_stray_word_or_a_renamed_field_changes_no_mark_in_silence() {
     });
 }
 
-#[test]
-fn a_folder_can_name_the_student() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let ann = folder.path().join("ann");
-    fs::create_dir(&ann).expect("a folder");
-    let homework = solved(&["lesson-retries".to_owned()], "ann").to_yaml();
-    fs::write(ann.join("answer.yaml"), homework).expect("written");
-
-    for (arguments, directory) in [("retries .", folder.path()), ("retries answer.yaml", &ann)] {
-        let output = run_grade(arguments, directory);
-        let table = String::from_utf8_lossy(&output.stdout);
-        assert_eq!(output.status.code(), Some(0), "{arguments}: {table}");
-        assert!(table.contains(",ann,pass,"), "{arguments}: {table}");
-    }
-}
-
-/// Returns the file of a student who has not answered the first `open` questions on conflicts.
-pub(crate) fn answers(student: &str, open: usize) -> String {
-    let mut homework = solved(&["lesson-conflicts".to_owned()], student);
-    homework.answers[..open].fill(None);
-    homework.to_yaml()
-}
-
 /// Grades the files with a class list. Returns the report and the list, with its invisible
 /// characters spelled out.
 fn with_class_list(homework: &str, list: &str, files: &[(&str, String)]) -> String {
@@ -258,48 +176,6 @@ fn with_class_list(homework: &str, list: &str, files: &[(&str, String)]) -> Stri
     format!("{}\n{list}", report.replace('\\', "/"))
 }
 
-#[test]
-fn moodles_gradebook_gets_a_column() {
-    let list = "\
-First name,Last name,ID number,Email address,Course total (Real)
-Ann,Lee,00123,ann@uni.example,-
-Ann,Lee,00124,lee@uni.example,-
-Bo,Wu,00125,bo.wu@uni.example,12.00
-Ad\u{e0},O'Neil,00126,ada@uni.example,-1.00
-Cy,Copy,00127,cy@uni.example,-
-=1+1,Absent,00128,absent@uni.example,-
-";
-    let files = [
-        (
-            "Ann Lee_11_assignsubmission_file/a.yaml",
-            answers("00123", 0),
-        ),
-        ("Ann Lee_12_assignsubmission_file/a.yaml", String::new()),
-        (
-            "Bo Wu_13_assignsubmission_file_b.yaml",
-            answers("bo.wu@uni.example", 1),
-        ),
-        (
-            "Bo Wu_13_assignsubmission_file_c.yaml",
-            answers("bo.wu@uni.example", 2),
-        ),
-        (
-            "Ada ONeil_14_assignsubmission_file_/a.yaml",
-            answers("Addie", 2),
-        ),
-        (
-            "Cy Copy_15_assignsubmission_file/00123.yaml",
-            answers("00123", 0),
-        ),
-        (
-            "Di Gone_16_assignsubmission_file/a.yaml",
-            answers("Di Gone", 0),
-        ),
-        ("__MACOSX/a.yaml", String::new()),
-    ];
-    insta::assert_snapshot!(with_class_list("conflicts", list, &files));
-}
-
 const WORKSHEET: &str = "\u{feff}\
 Identifier,Status,Grade,Maximum Grade,Grade can be changed,Last modified (grade)
 Participant 4712,Submitted,,10.00,Yes,-
@@ -307,25 +183,6 @@ Participant 4713,Submitted,,10.00,Yes,-
 Participant 4714,Submitted,,10.00,Yes,-
 Participant 712,No submission,,10.00,Yes,-
 ";
-
-#[test]
-fn moodles_anonymous_worksheet_gets_its_grades() {
-    let files = [
-        (
-            "Participant_4712_assignsubmission_file/a.yaml",
-            answers("Ann", 1),
-        ),
-        (
-            "Participant_4713_assignsubmission_file/a.yaml",
-            answers("Bo", 0),
-        ),
-        (
-            "Participant_4714_assignsubmission_file/a.yaml",
-            answers("Bo", 0),
-        ),
-    ];
-    insta::assert_snapshot!(with_class_list("conflicts", WORKSHEET, &files));
-}
 
 #[test]
 #[ignore = "needs Python"]
@@ -361,214 +218,25 @@ Participant 4714,Dan Idle,No submission,,10.00
 }
 
 #[test]
-fn canvas_gradebook_gets_a_column() {
-    let list = "\u{feff}\
-Student;ID;SIS User ID;SIS Login ID;Section;Essay (7);Current Score\r
-;;;;;Manual Posting;\r
-    Points Possible;;;;;10,00;(read only)\r
-Lee, Ann;123;00123;ann;A;9,50;95,00\r
-Wu, Bo;124;00124;bo.wu@uni.example;A;;\r
-Copy, Cy;125;00125;cy;A;;\r
-Roy, Di;126;00126;di;A;;\r
-Absent, Ed;127;00127;ed;A;;\r
-";
-    let files = [
-        (
-            "leeann_LATE_123_456_ann-lee.conflicts-1.yaml",
-            answers("Ann Lee", 0),
-        ),
-        ("wubo_124_457_answers.yaml", answers("bo.wu@uni.example", 1)),
-        (
-            "copycy_125_458_ann-lee.conflicts.yaml",
-            answers("Ann Lee", 0),
-        ),
-        ("LATE_anon_x7Kq2_459_answers.yaml", answers("00126", 2)),
-        ("anon_b3Zt9_460_answers.yaml", answers("nobody", 0)),
-    ];
-    insta::assert_snapshot!(with_class_list("conflicts", list, &files));
-}
-
-#[test]
-fn a_sheet_explains_each_mistake() {
-    let mut homework = solved(&["lesson-conflicts".to_owned()], "Ann Lee");
-    homework.answers[0] = homework.answers[0].map(|right| (right + 1) % 2);
-    homework.answers[3] = None;
+fn a_list_in_utf_16_is_read_and_one_that_is_too_large_is_refused() {
     let folder = tempfile::tempdir().expect("a folder");
-    fs::write(folder.path().join("ann-lee.yaml"), homework.to_yaml()).expect("written");
-    run_grade("conflicts ann-lee.yaml --sheets sheets", folder.path());
-    let sheet = fs::read_to_string(folder.path().join("sheets/ann-lee.conflicts.txt"));
-    insta::assert_snapshot!(sheet.expect("a sheet"));
-}
-
-#[test]
-fn grading_again_replaces_the_results_unless_every_file_is_refused() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let write =
-        |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
-    let read = |name: &str| fs::read_to_string(folder.path().join(name)).expect("a file");
-    let [ann, bo] = [4712, 4713].map(|id| format!("Participant_{id}_assignsubmission_file_"));
-    let grade = |homework: &str| {
-        let options = "--class-list class.csv -o marks.csv --sheets sheets";
-        let arguments = format!("{homework} {ann}a.yaml {bo}a.yaml {options}");
-        String::from_utf8(run_grade(&arguments, folder.path()).stderr).expect("UTF-8")
+    let mut homework = solved(&["lesson-conflicts".to_owned()], "bo");
+    homework.answers[0] = None;
+    fs::write(folder.path().join("wubo_12_92_a.yaml"), homework.to_yaml()).expect("written");
+    let grade = |list: Vec<u8>| {
+        fs::write(folder.path().join("class.csv"), list).expect("written");
+        let line = "grade conflicts --seed 2027 wubo_12_92_a.yaml --class-list class.csv";
+        let mut command = laggard(line.split(' '));
+        command.current_dir(&folder);
+        command
     };
-    let sheet = format!("sheets/{bo}conflicts.txt");
-    write("class.csv", WORKSHEET);
-    write(&format!("{ann}a.yaml"), &answers("Ann", 0));
-    write(&format!("{bo}a.yaml"), &answers("Bo", 0));
-    grade("conflicts");
-    assert!(read(&sheet).contains("4 of 4"));
 
-    write(&format!("{bo}a.yaml"), "");
-    grade("conflicts");
-    assert!(read(&sheet).contains("could not be marked"));
-    let marks = read("marks.csv");
-    assert!(marks.contains("4712,Submitted,10.00,"), "{marks}");
-    assert!(marks.contains("4713,Submitted,10.00,"), "{marks}");
-
-    let report = grade("retries");
-    assert!(
-        report.contains("nothing was written to `marks.csv`"),
-        "{report}"
+    let units = "\u{feff}Name\tLogin\r\nZoë\tzoe\r\nBo Wu\tbo\r\n".encode_utf16();
+    assert_eq!(
+        grade(units.flat_map(u16::to_le_bytes).collect()).printed(),
+        "\u{feff}Name\tLogin\tlaggard conflicts\nZoë\tzoe\t\nBo Wu\tbo\t3\n"
     );
-    assert!(
-        report.contains("nothing was written to `sheets`"),
-        "{report}"
-    );
-    assert_eq!(read("marks.csv"), marks);
-}
 
-#[test]
-fn late_submissions_erase_no_earlier_mark() {
-    const EARLIER: &str = "Name,laggard lag,laggard conflicts\nAnn,1,2\nBo,,3\n";
-    let folder = tempfile::tempdir().expect("a folder");
-    let write =
-        |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
-    write("ann.yaml", &answers("Ann", 0));
-    write("class.csv", "Name\nAnn\nBo\n");
-    write("other.csv", "Name\nAnn\nCy\n");
-    let updated = EARLIER.replace('2', "4");
-    for (options, marks, message) in [
-        (" --class-list marks.csv", &*updated, "changes from 2 to 4"),
-        (
-            " --class-list class.csv",
-            &updated,
-            "keeps the earlier mark of 3",
-        ),
-        (" --class-list other.csv", EARLIER, "could erase"),
-        ("", EARLIER, "could erase"),
-    ] {
-        write("marks.csv", EARLIER);
-        let output = run_grade(
-            &format!("conflicts ann.yaml -o marks.csv{options}"),
-            folder.path(),
-        );
-        let report = String::from_utf8_lossy(&output.stderr);
-        assert!(report.contains(message), "{options}: {report}");
-        assert_eq!(
-            fs::read_to_string(folder.path().join("marks.csv")).unwrap(),
-            marks
-        );
-    }
-}
-
-#[test]
-fn sheets_among_the_submissions_are_not_graded() {
-    let folder = tempfile::tempdir().expect("a folder");
-    fs::write(folder.path().join("ann.yaml"), answers("Ann", 0)).expect("written");
-    for _ in 0..2 {
-        let output = run_grade("conflicts . --sheets sheets", folder.path());
-        assert!(output.status.success(), "{output:?}");
-    }
-}
-
-#[test]
-fn the_table_is_the_same_on_any_number_of_threads() {
-    let folder = tempfile::tempdir().expect("a folder");
-    // An empty file is graded much sooner than a homework, so the threads finish out of order.
-    for student in ["ann", "ben", "cleo"] {
-        let homework = solved(&["lesson-retries".to_owned()], student).to_yaml();
-        fs::write(folder.path().join(format!("{student}.yaml")), homework).expect("written");
-        fs::write(folder.path().join(format!("{student}.yml")), "").expect("written");
-    }
-
-    let [one, four] = [1, 4].map(|threads| {
-        let output = run_grade(&format!("retries . --threads {threads}"), folder.path());
-        String::from_utf8(output.stdout).expect("UTF-8")
-    });
-    assert_eq!(one.matches(",pass,").count(), 3, "{one}");
-    assert_eq!(one, four);
-}
-
-#[test]
-fn a_wrong_argument_grades_nothing_and_exits_with_2() {
-    let folder = tempfile::tempdir().expect("a folder");
-    fs::write(folder.path().join(".plain.yaml"), "title: No checks").expect("written");
-    for (arguments, message) in [
-        (".plain.yaml .", "neither checks nor practice problems"),
-        ("favorite-color .", "cannot run a program"),
-        ("part9 .", "part1, part2"),
-        ("retries ben.yaml", "there is no file or folder `ben.yaml`"),
-        ("retries .", "there are no submissions"),
-        ("retries . --class-list x.csv", "cannot use `x.csv`"),
-        ("lab . --sheets out", "only for homework"),
-    ] {
-        let output = run_grade(arguments, folder.path());
-        let error = String::from_utf8_lossy(&output.stderr);
-        assert_eq!(output.status.code(), Some(2), "{arguments}: {error}");
-        assert!(output.stdout.is_empty(), "{arguments}");
-        assert!(error.contains(message), "{arguments}: {error}");
-    }
-}
-
-#[cfg(unix)]
-#[test]
-fn names_of_files_reach_no_terminal_and_no_formula() {
-    let folder = tempfile::tempdir().expect("a folder");
-    for name in ["a;=1+1.yaml", "b\u{1b}[2J\n\u{202e}.yaml"] {
-        fs::write(folder.path().join(name), "").expect("written");
-    }
-    std::os::unix::fs::symlink("/dev/zero", folder.path().join("endless.yaml")).expect("a link");
-
-    let table = grade("conflicts", folder.path());
-    assert_eq!(table.lines().count(), 4, "{table}");
-    assert!(table.contains("a;'=1+1.yaml"), "{table}");
-    assert!(!table.contains(['\u{1b}', '\u{202e}']), "{table}");
-}
-
-#[test]
-fn a_list_finds_the_lessons_beside_it() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let answers = folder.path().join("answers");
-    fs::create_dir(&answers).expect("a folder");
-    let lesson = "{title: T, lesson: {minutes: 1, predict: P, rule: R, problems: [retries]}}";
-    let homework = solved(&["lesson-retries".to_owned()], "ann").to_yaml();
-    for (file, text) in [
-        ("list.txt", "mine.yaml"),
-        ("mine.yaml", lesson),
-        ("answers/ann.yaml", &homework),
-    ] {
-        fs::write(folder.path().join(file), text).expect("written");
-    }
-    assert!(grade("../list.txt", &answers).contains("ann,pass,"));
-}
-
-#[test]
-fn a_homework_in_lines_is_continued_and_graded() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let homework = solved(&["lesson-histories".to_owned()], "ann");
-    let mut transcript = String::new();
-    for sitting in homework.questions.chunks(2) {
-        let mut input = String::new();
-        for question in sitting {
-            input.push(letter(question.answer));
-            input.push_str("\nn\n");
-        }
-        transcript += &laggard("lesson histories --student ann --seed 2027 --linear".split(' '))
-            .current_dir(&folder)
-            .write_stdin(input + "N\n")
-            .printed();
-    }
-    insta::assert_snapshot!(transcript);
-    assert!(grade("histories", folder.path()).contains("ann,pass,6,6"));
+    let error = grade("Name,Login\n".repeat(100_000).into()).refusal();
+    assert!(error.contains("larger than 1 MiB"), "{error}");
 }

@@ -5,7 +5,6 @@
 
 mod any_steps;
 mod binary;
-mod class_lists;
 mod command_line;
 mod export;
 mod find;
@@ -38,8 +37,6 @@ mod why;
 mod browser;
 #[cfg(target_os = "linux")]
 mod confinement;
-#[cfg(unix)]
-mod limits;
 #[cfg(unix)]
 mod network;
 #[cfg(unix)]

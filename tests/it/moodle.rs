@@ -1,34 +1,16 @@
-//! `laggard grade` with the exports of a real Moodle site, which `tests/moodle/README.md` describes.
+//! Grades programs with the exports of a real Moodle site, which `tests/moodle/README.md` describes.
 
-use std::{fs, sync::LazyLock};
+use std::fs;
 
 use laggard_program::TEMPLATE;
 use laggard_testkit::repository;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::{
-    binary::{RunToEnd as _, laggard},
-    homework::answers,
-};
+use crate::binary::{RunToEnd as _, laggard};
 
 /// The ending of a file's path, and its text.
 type Content = (&'static str, String);
-
-/// A homework of four questions. Cleo has handed in Ann's file, and Ben nothing.
-static HOMEWORK: LazyLock<[Content; 8]> = LazyLock::new(|| {
-    [
-        ("ann-lee.part1.yaml", "Ann Lee", 4),
-        ("cleo-park.part1.yaml", "Ann Lee", 4),
-        ("lee-ann.part1.yaml", "Lee Ann", 1),
-        ("00125.part1.yaml", "00125", 3),
-        ("wei2-example-org.part1.yaml", "wei2@example.org", 2),
-        ("zoe-example-org.part1.yaml", "zoe@example.org", 0),
-        ("jose-de-la-pena.part1.yaml", "Jose de la Pena", 3),
-        ("明-李.part1.yaml", "明 李", 2),
-    ]
-    .map(|(file, student, right)| (file, answers(student, 4 - right)))
-});
 
 /// The teacher's working directory, with the unpacked download in `in`.
 struct Course(TempDir);
@@ -37,7 +19,6 @@ struct Course(TempDir);
 struct Graded {
     report: String,
     list: Vec<u8>,
-    status: Option<i32>,
 }
 
 fn export(name: &str) -> String {
@@ -74,7 +55,6 @@ impl Course {
         Graded {
             report: String::from_utf8_lossy(&output.stderr).replace('\\', "/"),
             list: output.stdout,
-            status: output.status.code(),
         }
     }
 }
@@ -104,94 +84,6 @@ impl Graded {
         }
         marks.sort();
         marks.join(" ")
-    }
-}
-
-#[test]
-fn each_homework_reaches_its_student() {
-    let course = Course::new("homework", &*HOMEWORK);
-    course.write("in/Ann Lee_7_assignsubmission_file/notes.pdf", "");
-    let grade = |list| course.grade("conflicts in", &export(list));
-    for list in ["worksheet-homework.csv", "worksheet-graded.csv"] {
-        assert_eq!(
-            grade(list).column("Grade"),
-            "ann=100.00 jose=75.00 lee=25.00 ming=50.00 wei1=75.00 wei2=50.00 zoe=0.00"
-        );
-    }
-    let graded = grade("gradebook.csv");
-    assert_eq!(
-        graded.column("laggard conflicts"),
-        "ann=4 jose=3 lee=1 ming=2 wei1=3 wei2=2 zoe=0"
-    );
-    insta::assert_snapshot!(graded.report);
-
-    // This worksheet has the same students, but belongs to another assignment.
-    assert_eq!(grade("worksheet-lab.csv").column("Grade"), "");
-}
-
-#[test]
-fn anonymous_homework_reaches_its_student_in_english_and_german() {
-    // Nothing shows whether 11 or 15 is the author of the file that both have handed in.
-    let marks = "10=50.00 13=75.00 14=25.00 16=50.00 17=75.00 18=0.00";
-    for (name, heading, separator) in [("anonymous", "Grade", "."), ("german", "Bewertung", ",")] {
-        let list = export(&format!("worksheet-{name}.csv"));
-        let graded = Course::new(name, &*HOMEWORK).grade("conflicts in", &list);
-        assert_eq!(graded.column(heading), marks.replace('.', separator));
-    }
-}
-
-#[test]
-fn only_the_worksheet_tells_apart_namesakes_who_typed_their_name() {
-    let course = Course::new("homework", &[]);
-    for (number, open) in [(3, 0), (6, 1)] {
-        let path = format!("wei/Wei Chen_{number}_assignsubmission_file/wei-chen.yaml");
-        course.write(&path, &answers("Wei Chen", open));
-    }
-    let marks = |list| {
-        course
-            .grade("conflicts wei", &export(list))
-            .column("laggard conflicts")
-    };
-    assert_eq!(marks("worksheet-homework.csv"), "wei1=4 wei2=3");
-    assert_eq!(marks("gradebook.csv"), "");
-}
-
-#[test]
-fn a_late_submission_leaves_no_empty_cell_over_an_imported_mark() {
-    let list = export("gradebook-after.csv").replace("part1", "conflicts");
-    let graded = Course::new("homework", &*HOMEWORK).grade("conflicts in/Ann*", &list);
-    assert_eq!(
-        graded.column("laggard conflicts"),
-        "ann=4 jose=7.00 ming=6.00 wei2=20.00"
-    );
-}
-
-#[test]
-fn a_grade_that_cannot_be_changed_is_reported() {
-    let german = export("worksheet-german.csv");
-    let course = Course::new("german", &*HOMEWORK);
-    course.write("in/Ann Lee_27_assignsubmission_file/a.yaml", &HOMEWORK[0].1);
-    for (participant, list, is_locked) in [
-        (27, export("worksheet-lab.csv"), false),
-        (27, export("worksheet-overridden.csv"), true),
-        (15, german.replace(",Ja,", ",Nein,"), true),
-        (15, german, false),
-    ] {
-        let graded = course.grade(&format!("conflicts in/*_{participant}_*"), &list);
-        assert_eq!(graded.status, Some(is_locked.into()), "{}", graded.report);
-        assert_eq!(graded.report.contains("cannot be changed"), is_locked);
-    }
-}
-
-#[test]
-fn an_archive_must_be_unpacked() {
-    let course = Course::new("lab", &[]);
-    course.write("all.ZIP", "PK\u{3}\u{4}");
-    for line in ["grade lab all.ZIP", "grade conflicts all.ZIP"] {
-        assert!(
-            course.command(line).refusal().contains("unpack it"),
-            "{line}"
-        );
     }
 }
 

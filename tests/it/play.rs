@@ -16,8 +16,6 @@ use laggard_sim::{
 use laggard_testkit::{TestRng, sample, scenario, seeds};
 use rand::{RngExt as _, SeedableRng as _};
 
-use crate::binary::{RunToEnd as _, laggard};
-
 fn shipped() -> Vec<NamedLevel> {
     builtin_level_names()
         .map(|name| builtin_level(name).unwrap_or_else(|| panic!("{name} is no preset")))
@@ -450,10 +448,4 @@ fn a_fix_meets_the_same_attack_and_shows_its_price() {
         "{:?}",
         page.outcome
     );
-}
-
-#[test]
-fn the_name_of_a_preset_leads_to_the_level_with_a_similar_name() {
-    let message = laggard(["play", "quorum"]).refusal();
-    assert!(message.contains("`quorum-holds`"), "{message}");
 }

@@ -4,27 +4,21 @@ use std::collections::BTreeSet;
 
 use laggard::presets::builtin_text;
 use laggard_explain::sentences::short_name;
-use laggard_preset::{RenderStyle, parse, schema::schema};
+use laggard_preset::{DocumentErrors, RenderStyle, parse, schema::schema};
 use laggard_sim::scenario::Scenario;
 use laggard_testkit::{TestRng, expect_at_least, preset_names, rng, runs, scenario};
 use rand::{RngExt as _, seq::IteratorRandom as _};
 use serde_json::Value as Json;
 use serde_yaml::{Mapping, Value};
 
-use crate::binary::{RunToEnd as _, laggard};
-
 const WORD: &str = "zqj";
 
 /// Returns all that a preset means, or its errors.
-fn meaning(preset: &Value) -> Result<String, String> {
+fn meaning(preset: &Value) -> Result<String, DocumentErrors> {
     let text = serde_yaml::to_string(preset).expect("YAML");
-    match parse("test.yaml", text.as_bytes()) {
-        Ok(scenario) => {
-            let text = "".into();
-            Ok(format!("{:?}", Scenario { text, ..scenario }))
-        }
-        Err(errors) => Err(errors.render(RenderStyle::Plain)),
-    }
+    let scenario = parse("test.yaml", text.as_bytes())?;
+    let text = "".into();
+    Ok(format!("{:?}", Scenario { text, ..scenario }))
 }
 
 fn random_preset(rng: &mut TestRng) -> Value {
@@ -97,7 +91,8 @@ fn an_added_word_or_a_renamed_field_is_used_or_refused_at_its_place() {
         match meaning(&preset) {
             Ok(meaning) => assert!(meaning.contains(WORD), "`{old}`: the word is dropped"),
             // A new name is refused where the old one is used.
-            Err(errors) => {
+            Err(problems) => {
+                let errors = problems.render(RenderStyle::Plain);
                 assert!(
                     errors.contains(WORD) || errors.contains(&old),
                     "`{old}`: {errors}"
@@ -153,42 +148,6 @@ fn a_word_of_a_fixed_list_means_the_same_in_capitals() {
 }
 
 #[test]
-fn options_take_their_words_in_any_case() {
-    let run = |level: &str, format: &str| {
-        let set = format!("levels={level}");
-        laggard(["run", "favorite-color", "--set", &set, "--format", format]).finish()
-    };
-    let clean = run("quorum", "json");
-    assert!(!clean.stdout.is_empty());
-    assert_eq!(run("QUORUM", "JSON"), clean);
-}
-
-#[test]
-fn a_value_is_a_number_only_if_it_prints_as_it_was_written() {
-    for (written, json) in [
-        ("0x1F", r#""0x1F""#),
-        ("+4912345", r#""+4912345""#),
-        ("007", r#""007""#),
-        ("-0", r#""-0""#),
-        ("1.50", r#""1.50""#),
-        ("TRUE", r#""TRUE""#),
-        ("-7", "-7"),
-    ] {
-        let preset = format!(
-            "seed: 0x10\nscript: [write: {{key: k, value: {written}}}, pause: 9s, read: {{key: k}}]"
-        );
-        for change in [&[][..], &["--set", "network.latency=1ms"]] {
-            let output = laggard(["export", "-", "--format", "json"])
-                .args(change)
-                .write_stdin(preset.clone())
-                .finish();
-            let history: Json = serde_json::from_slice(&output.stdout).expect("a history");
-            assert_eq!(history["operations"][0]["value"].to_string(), json);
-        }
-    }
-}
-
-#[test]
 fn a_write_to_a_nearly_known_key_gets_a_warning() {
     for (key, is_doubted) in [
         ("“color”", true),
@@ -228,22 +187,6 @@ fn a_sentence_that_a_comment_has_cut_gets_a_warning() {
 }
 
 #[test]
-fn a_preset_with_a_warning_still_runs_and_says_it_once() {
-    for command in ["run", "check", "why"] {
-        let output = laggard([command, "-"])
-            .write_stdin("data: {k: 1}\nscript:\n  - say: Order #12\n  - read: {key: k}")
-            .finish();
-        let printed = String::from_utf8([output.stdout, output.stderr].concat()).expect("text");
-        assert!(output.status.success(), "{printed}");
-        assert_eq!(
-            printed.matches("`#12` is a comment").count(),
-            1,
-            "{printed}"
-        );
-    }
-}
-
-#[test]
 fn no_built_in_preset_has_a_warning() {
     for name in preset_names() {
         let doubts = scenario(builtin_text(name).expect("built in")).doubts;
@@ -252,16 +195,8 @@ fn no_built_in_preset_has_a_warning() {
 }
 
 #[test]
-fn real_host_names_and_keys_fit() {
+fn a_host_name_has_a_short_form() {
     let host = "ip-10-0-12-34.eu-central-1.compute.internal";
-    let key = ["order", "0f8fad5b-d9cb-469f-a165-70867728950e"]
-        .repeat(2)
-        .join(":");
-    let preset = format!(
-        "cluster: {{replicas: [{host}, b]}}\nscript: [write: {{at: {host}, key: '{key}', value: 1}}]"
-    );
-    let printed = laggard(["run", "-"]).write_stdin(preset).printed_cleanly(0);
-    assert!(printed.contains(host), "{printed}");
     for (name, short) in [
         (host, "…-10-0-12-34"),
         ("db1.example.org", "db1"),

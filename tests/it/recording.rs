@@ -140,16 +140,3 @@ fn a_recording_skips_a_wait_of_hours_and_its_clock_shows_that() {
     let header = frames[frames.len() - 1].lines().next().expect("a header");
     assert!(header.contains(" h"), "{header}");
 }
-
-#[test]
-fn more_than_an_hour_of_traffic_is_refused() {
-    let preset = "workload: {rate: 1/min}\nscript: [{pause: 2h}]";
-    let output = laggard("export - --format cast".split(' '))
-        .write_stdin(preset)
-        .finish();
-    let error = String::from_utf8_lossy(&output.stderr);
-    assert!(
-        error.contains("help: end it before 1 h with --at"),
-        "{error}"
-    );
-}

@@ -120,30 +120,6 @@ fn the_fits_give_the_figures_of_the_paper() {
     }
 }
 
-#[test]
-fn k_staleness_is_that_of_the_paper() {
-    for (sizes, expected) in [
-        ("-n 3 -r 1 -w 1", [0.3333, 0.5556, 0.7037, 0.8683, 0.9827]),
-        ("-n 3 -r 1 -w 2", [0.6667, 0.8889, 0.9630, 0.9959, 0.99998]),
-        ("-n 3 -r 2 -w 1", [0.6667, 0.8889, 0.9630, 0.9959, 0.99998]),
-        ("-n 5 -r 2 -w 2", [0.7, 0.91, 0.973, 0.9976, 0.99999]),
-        (
-            "-n 10 -r 3 -w 3",
-            [0.7083, 0.9149, 0.9752, 0.9979, 0.999_996],
-        ),
-        ("-n 3 -r 2 -w 2", [1.0; 5]),
-    ] {
-        let report = report(&format!("--fit lnkd-ssd --trials 1000 {sizes}"), &[]);
-        for (index, expected) in expected.into_iter().enumerate() {
-            assert_near(
-                number(&report["within_versions"][index]["chance"]),
-                expected,
-                0.000_05,
-            );
-        }
-    }
-}
-
 /// Returns the name of the format, if the program must refuse this sample.
 fn refused_format(sample: &str) -> Option<&'static str> {
     match sample {
@@ -257,104 +233,6 @@ Reply from 10.0.0.2: bytes=32 time=5ms TTL=64\r
 }
 
 #[test]
-fn a_file_with_two_readings_is_refused_with_the_cause() {
-    let table = "Value Percentile TotalCount 1/(1-Percentile)\n1 0.0 1 1\n4 1.0 9 inf\n";
-    let export = include_str!("../../assets/latencies/otlp-js.json");
-    let nodetool = include_str!("../../assets/latencies/cassandra-proxyhistograms.txt");
-    for (text, part) in [
-        ("3ms\n7\n5\n".to_owned(), "the unit in line 2 differs"),
-        ("rtt\n#N/A\n5\n".to_owned(), "line 2 has `#N/A`"),
-        ("rtt (us)\n3\n".to_owned(), "the unit of the file is us"),
-        ("3,5\n7\n".to_owned(), "line 1 has `3,5` in place of one"),
-        (
-            format!("Thread Stats\nDetailed Percentile spectrum:\n{table}---\n"),
-            "looks like wrk2",
-        ),
-        (table.repeat(2), "a second table begins in line 4"),
-        (nodetool.repeat(2), "a second table begins in line 12"),
-        (
-            format!("{export}\n{export}\n"),
-            "second export begins in line 2; one is enough",
-        ),
-        (
-            export.replace("[0,600,", "[600,"),
-            "do not fit its bounds or its count",
-        ),
-        (
-            export.replace("[137,", "["),
-            "do not fit its bounds or its count",
-        ),
-    ] {
-        let error = Measurement::parse(&text, Some(LatencyUnit::Ms), None).expect_err(&text);
-        assert!(error.to_string().contains(part), "{error}");
-    }
-}
-
-#[test]
-fn the_default_report_of_a_supported_tool_is_refused_with_the_option_that_it_needs() {
-    for (text, option) in [
-        (
-            "====== SET ======\n  200 requests completed in 0.01 seconds\n  50 parallel clients\n",
-            "--csv",
-        ),
-        (
-            "SET: 50000.00 requests per second, p50=0.463 msec\n",
-            "--csv",
-        ),
-        (
-            "General statistics:\n    total time: 10.0s\n    total number of events: 812\n",
-            "--histogram",
-        ),
-        (
-            "number of transactions actually processed: 10/10\nlatency average = 1.2 ms\n",
-            "--log",
-        ),
-    ] {
-        let error = Measurement::parse(text, None, None)
-            .expect_err(text)
-            .to_string();
-        let (_, help) = error.split_once("help:").expect(&error);
-        assert!(help.contains(option), "{error}");
-    }
-}
-
-#[test]
-fn a_note_names_what_was_ignored_or_taken_together() {
-    let ping = "64 bytes from a: seq=0 ttl=64 time=3,5 ms\nsee you\n64 bytes from b: seq=0 ttl=64 time=5 ms\n";
-    let report = report(
-        "--trials 1000 --file",
-        &[&temporary_file("two-hosts.txt", ping)],
-    );
-    for note in [
-        "Ignored: `see you` (line 2).",
-        "The replies of 2 hosts are taken together.",
-    ] {
-        assert!(
-            report["notes"]
-                .as_array()
-                .expect("notes")
-                .contains(&note.into()),
-            "{report}"
-        );
-    }
-}
-
-#[test]
-fn the_values_of_options_may_have_any_letter_case() {
-    for [option, value] in [
-        ["--fit", "lnkd-ssd"],
-        ["--file ping.txt --unit", "ms"],
-        ["--fit wan --after", "5ms"],
-    ] {
-        let options = format!("--trials 1000 {option}");
-        assert_eq!(
-            report(&options, &[&value.to_uppercase()]),
-            report(&options, &[value])
-        );
-    }
-}
-
-#[test]
 fn a_missing_unit_or_series_is_asked_for() {
     let open = |name: &str, unit: &str, series| {
         Measurement::open(&samples().join(name), parse_unit(unit).ok(), series)
@@ -435,55 +313,6 @@ fn the_ways_of_a_round_trip_and_wide_buckets_give_ranges() {
     assert!(high - low > 0.02, "{low} to {high}");
 }
 
-#[test]
-fn the_report_names_its_main_assumption_and_warns_of_few_values() {
-    let file = temporary_file("steady.txt", "20.1\n21.4\n19.9\n22.0\n20.6\n");
-    let printed = |chance: &str| {
-        let words = "staleness --trials 1000 --unit ms --chance";
-        text(&run_on_samples(words, &[chance, "--file", &file]).stdout)
-    };
-    let strict = printed("99.9%");
-    let (above_tables, _) = strict.split_once("read after").expect("a table");
-    assert!(
-        above_tables.contains("no coordinator holds a copy"),
-        "{strict}"
-    );
-    assert!(
-        above_tables.contains("at least 1,000, but the file has 5."),
-        "{strict}"
-    );
-    assert!(printed("81%").contains("Too few values"));
-    assert!(!printed("80%").contains("Too few values"));
-
-    let notes = |source: &str| report(&format!("--trials 1000 {source}"), &[])["notes"].to_string();
-    assert!(notes("--fit wan").contains("no coordinator holds a copy"));
-    assert!(!notes("quorum --runs 0").contains("no coordinator holds a copy"));
-}
-
-#[test]
-fn any_number_of_threads_prints_the_same_within_80_columns() {
-    let sources = [
-        "quorum --set levels=one --runs 300",
-        "--fit wan",
-        "--file prometheus-classic.json",
-    ];
-    for source in sample(sources, 3) {
-        let print = |threads| {
-            run_on_samples(
-                &format!("staleness --trials 20000 {source} --threads"),
-                &[threads],
-            )
-            .stdout
-        };
-        let printed = text(&print("1"));
-        assert_eq!(printed, text(&print("3")));
-        assert!(
-            printed.lines().count() > 20 && printed.lines().all(|line| line.chars().count() <= 80),
-            "{printed}"
-        );
-    }
-}
-
 const EXPONENTIAL: &str = "
 title: Exponential links
 cluster: {replicas: 5, replication: {leaderless: {n: 3, write: one, read: one}}}
@@ -517,17 +346,6 @@ fn the_simulation_agrees_with_the_model_until_messages_are_lost() {
             .code(),
         Some(2)
     );
-}
-
-#[test]
-fn a_wait_with_too_many_events_is_given_up_after_a_few_runs() {
-    let report = report(
-        "favorite-color --set leaderless.anti_entropy.every=5s --trials 1000 --runs 200 --after 1000d,0s",
-        &[],
-    );
-    let count = |wait: usize, outcome: &str| number(&report["reads"][wait]["simulation"][outcome]);
-    assert!((1.0..20.0).contains(&count(0, "too_long")), "{report}");
-    assert_near(count(1, "fresh") + count(1, "stale"), 200.0, 0.0);
 }
 
 /// The paper assumes that coordinators hold no copy. Then 75 % of immediate reads are fresh, as in

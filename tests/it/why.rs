@@ -32,13 +32,6 @@ fn run(preset: &str, arguments: &[&str]) -> Output {
         .finish()
 }
 
-fn ask(preset: &str, arguments: &[&str]) -> Output {
-    laggard(["why", "-"])
-        .args(arguments)
-        .write_stdin(preset)
-        .finish()
-}
-
 /// Returns the number of printed lines and the number of messages that the run dropped.
 fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64) {
     let output = run(preset, &["--seed", &seed.to_string()]);

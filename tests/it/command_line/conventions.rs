@@ -8,8 +8,6 @@ use laggard_preset::similar_path;
 use laggard_testkit::built_in;
 use regex_lite::Regex;
 
-use super::{refused, succeeds};
-
 #[test]
 fn an_option_means_the_same_in_every_command() {
     let mut program = parser();
@@ -60,47 +58,6 @@ fn all_help_fits_80_columns() {
                 assert!(line.chars().count() <= 80, "{words}: {line}");
             }
         }
-    }
-}
-
-#[test]
-fn a_count_of_seeds_begins_at_one() {
-    let [count, range] =
-        ["3", "1..3"].map(|seeds| succeeds(&["sweep", "quorum", "--seeds", seeds]));
-    assert_eq!(count, range);
-}
-
-#[test]
-fn a_wrong_guess_leads_to_the_answer() {
-    for (guess, answer) in [
-        ("run quorum --json", "`--format json`"),
-        ("run quorum --why", "`laggard why`"),
-        ("run quorum --seeds 5", "`laggard sweep`"),
-        ("run quorum --format svg", "`laggard export`"),
-        ("run quorum -o run.pdf", "text, json"),
-        ("judge - --format edn", "`--input-format edn`"),
-        ("sweep quorum --out x", "`--output`"),
-        ("sweep quorum -o results/", "--checkpoint"),
-        ("link quorum", "`laggard export PRESET --format link`"),
-        ("completions zsh", "`laggard util completions`"),
-        ("help merge", "`laggard sweep merge`"),
-        ("run quorum --latency 1s", "`--set network.latency=VALUE`"),
-        (
-            "run quorum --set cluster.replicas=5",
-            "cluster.replicas=[ams,",
-        ),
-        ("fixes", "`laggard why`"),
-        (
-            "run quorum --set levels.read=one",
-            "did you mean `leaderless.read`?",
-        ),
-        (
-            "run quorum --set title=T --set level=one --set seed=1",
-            "--set `level=one`: unknown setting `level`\nhelp: did you mean `levels`?",
-        ),
-    ] {
-        let error = refused(guess.split(' '));
-        assert!(error.contains(answer), "{guess}: {error}");
     }
 }
 

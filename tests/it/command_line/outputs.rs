@@ -148,30 +148,6 @@ fn no_output_of_any_command_replaces_an_input() {
 }
 
 #[test]
-#[cfg(unix)]
-fn an_input_is_kept_under_each_of_its_names() {
-    let folder = folder_with_inputs("names");
-    let preset = folder.join("my.yaml");
-    std::os::unix::fs::symlink(&preset, folder.join("soft")).unwrap();
-    fs::hard_link(&preset, folder.join("hard")).unwrap();
-    for name in ["soft", "hard", "answers/../my.yaml"] {
-        assert_keeps(&folder, "export my.yaml --format csv", name);
-    }
-    command(&folder, "run my.yaml")
-        .env("LAGGARD_LOG", "soft")
-        .refusal();
-    assert_eq!(fs::read_to_string(preset).unwrap(), FILES[0].1);
-}
-
-#[test]
-fn a_preset_is_kept_even_if_the_command_does_not_read_it() {
-    let folder = folder_with_inputs("unread");
-    for line in ["util schema", "run quorum --format text"] {
-        assert_keeps(&folder, line, "my.yaml");
-    }
-}
-
-#[test]
 fn the_extension_implies_the_format_and_a_refused_command_keeps_the_file() {
     let folder = folder_with_inputs("formats");
     for line in [

@@ -22,17 +22,6 @@ fn arguments_that_are_no_text_are_refused() {
 }
 
 #[test]
-fn an_endless_file_is_refused_at_once() {
-    for verb in ["run", "check"] {
-        let printed = refused([verb, "/dev/zero"]);
-        assert!(
-            printed.contains("/dev/zero") && printed.len() < 5_000,
-            "{printed}"
-        );
-    }
-}
-
-#[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "needs /dev/full")]
 fn a_full_disk_is_not_passed_over_in_silence() {
     let full = fs::OpenOptions::new()

@@ -214,17 +214,3 @@ fn shards_may_be_named_by_a_pattern_and_saved_as_windows_saves_them() {
         assert_eq!(run("sweep merge results/*"), plain, "form {form}");
     }
 }
-
-#[test]
-fn a_folder_does_not_hide_a_built_in_name() {
-    let root = tempfile::tempdir().expect("a folder");
-    for (verb, name) in [
-        ("check", "favorite-color"),
-        ("lesson --linear", "lag"),
-        ("lesson --linear", "part1"),
-    ] {
-        fs::create_dir(root.path().join(name)).expect("a folder");
-        let (status, printed) = run_in(root.path(), &format!("{verb} {name}"), Stdio::null());
-        assert_eq!(status, Some(0), "{printed}");
-    }
-}

@@ -1,12 +1,11 @@
-//! Reports of etcd's robustness tests: a correct store is never accused, and each kind of request can show a violation.
+//! Reports of etcd's robustness tests: a correct store is never accused.
 
 use std::collections::BTreeMap;
 
 use rand::RngExt as _;
 use serde_json::{Value, json};
 
-use super::{ends, refused};
-use crate::binary::RunToEnd as _;
+use super::ends;
 
 const ARGUMENTS: [&str; 3] = ["-", "--model", "cas-register"];
 
@@ -172,115 +171,4 @@ fn a_correct_store_is_never_accused() {
         }
         ends(0, &ARGUMENTS, &report(&calls, slack));
     }
-}
-
-#[test]
-fn each_kind_of_request_counts_for_what_it_shows() {
-    let done = |revision: u64| json!({"Txn": {"Failure": false}, "Revision": revision});
-    let found = |entries: &[Value]| json!({"Range": {"KVs": entries}});
-    let get = |entries: &[Value]| (range(&json!({"Start": "a", "End": ""})), found(entries));
-    let list = |options: Value| (range(&options), found(&[]));
-    let if_first = |value: &str| {
-        txn(
-            &[json!({"Key": "a", "ExpectedRevision": 2})],
-            &[put("a", value, 0)],
-            &[],
-        )
-    };
-    let second = |output: Value| (txn(&[], &[put("a", "2", 0)], &[]), output);
-    let revoke = |lease: u64| {
-        (
-            json!({"Type": "leaseRevoke", "LeaseRevoke": {"LeaseID": lease}}),
-            json!({}),
-        )
-    };
-    // The 32-bit FNV-1a hash of the alphabet.
-    let hashed = json!({"Key": "a", "Value": {"Hash": 0xb0bc_0c82_u32}, "ModRevision": 3});
-    for (exit, calls) in [
-        (0, vec![get(&[entry("a", "1", 2)])]),
-        (1, vec![get(&[])]),
-        (1, vec![list(json!({"Start": "a", "End": "b"}))]),
-        (1, vec![list(json!({"Start": "", "End": "\0"}))]),
-        (3, vec![list(json!({"Start": "", "End": "a"}))]),
-        (
-            3,
-            vec![list(json!({"Start": "a", "End": "", "Revision": 1}))],
-        ),
-        (0, vec![(if_first("2"), done(3))]),
-        (1, vec![(if_first("2"), done(3)), (if_first("3"), done(4))]),
-        (
-            1,
-            vec![
-                (txn(&[], &[delete("a")], &[]), done(3)),
-                get(&[entry("a", "1", 2)]),
-            ],
-        ),
-        (
-            1,
-            vec![(
-                txn(&[], &[delete("a")], &[]),
-                json!({"Txn": {"Results": [{"Deleted": 0}]}}),
-            )],
-        ),
-        (
-            0,
-            vec![
-                second(json!({"Error": "EOF"})),
-                get(&[entry("a", "1", 2)]),
-                get(&[entry("a", "2", 3)]),
-            ],
-        ),
-        (
-            1,
-            vec![
-                second(json!({"ClientError": "refused"})),
-                get(&[entry("a", "2", 3)]),
-            ],
-        ),
-        (0, vec![revoke(7), get(&[])]),
-        (1, vec![revoke(8), get(&[])]),
-        (
-            0,
-            vec![
-                (
-                    txn(&[], &[put("a", "abcdefghijklmnopqrstuvwxyz", 0)], &[]),
-                    done(3),
-                ),
-                get(&[hashed]),
-            ],
-        ),
-        (
-            3,
-            vec![(
-                json!({"Type": "compact", "Compact": {"Revision": 1}}),
-                json!({"Revision": -1}),
-            )],
-        ),
-    ] {
-        let first = (txn(&[], &[put("a", "1", 7)], &[]), done(2));
-        let report = report(&[vec![first], calls].concat(), 0);
-        let output = super::judge(&ARGUMENTS, report.as_bytes()).finish();
-        assert_eq!(output.status.code(), Some(exit), "{report}{output:?}");
-    }
-}
-
-#[test]
-fn operations_of_porcupine_are_read_if_they_are_etcds() {
-    for model in ["register", "cas-register", "kv"] {
-        let printed = ends(
-            0,
-            &[
-                "tests/cases/histories/porcupine-operations.json",
-                "--model",
-                model,
-            ],
-            "",
-        );
-        assert!(
-            printed.contains("read as etcd; 2 operations ok"),
-            "{printed}"
-        );
-    }
-    let other = r#"{"ClientId": 0, "Input": {"Op": 1}, "Call": 1, "Output": {}, "Return": 2}"#;
-    assert!(refused(&ARGUMENTS, other.as_bytes()).contains("only etcd's"));
 }

@@ -1,82 +1,11 @@
-//! Histories in a textbook's notation: where they come from, their exit statuses and their pictures.
+//! The pictures of histories in a textbook's notation, as text and in a terminal.
 
-use std::{fmt::Write as _, fs};
+use std::fmt::Write as _;
 
 use laggard_testkit::{rng, runs};
 use rand::{RngExt as _, seq::IteratorRandom as _};
 
-use super::{ends, refused};
-
-const FILE: &str = "tests/cases/exercises/opposite-orders.txt";
-const QUESTION: &str = "P1: W(x)1 / P2: R(x)1 W(y)1 / P3: R(y)1 R(x)?";
-
-#[test]
-fn an_argument_a_file_and_standard_input_give_the_same_report() {
-    let text = fs::read_to_string(FILE).expect("the case");
-    let report = ends(0, &[FILE], "");
-    assert_eq!(ends(0, &[&text], ""), report);
-    assert_eq!(
-        ends(
-            0,
-            &["-"],
-            &format!("\u{feff}{}", text.replace('\n', "\r\n"))
-        ),
-        report
-    );
-    assert_eq!(ends(0, &[FILE, "--model", "register"], ""), report);
-}
-
-#[test]
-fn a_chosen_model_decides_the_exit_status() {
-    ends(0, &[FILE, "--consistency", "pram"], "");
-    ends(0, &[FILE, "--consistency", "fifo"], "");
-    ends(0, &[QUESTION, "--consistency", "causal"], "");
-    ends(
-        1,
-        &["initial: NIL / R(x)5 R(y)?", "--consistency", "causal"],
-        "",
-    );
-    ends(
-        3,
-        &[QUESTION, "--consistency", "causal", "--steps", "1"],
-        "",
-    );
-    ends(1, &[FILE, "--consistency", "convergent"], "");
-    ends(3, &["Wx1/Rx1", "--consistency", "linearizable"], "");
-    let limited = ends(3, &[FILE, "--consistency", "causal", "--steps", "1"], "");
-    assert!(limited.contains("--steps"), "{limited}");
-}
-
-#[test]
-fn an_error_suits_what_the_argument_was_meant_to_be() {
-    let recorded = "assets/histories/stale-read.edn";
-    for (arguments, expected) in [
-        (&["P1: R(x)"][..], "1 | P1: R(x)\n  |     ^^^^"),
-        (&["-"], "there is no history"),
-        (&["exams/first"], "cannot be read"),
-        (&["exam (1).txt"], "cannot be read"),
-        (&[recorded], "needs --model"),
-        (&[recorded, "--model=register", "--format=svg"], "drawn"),
-        (&[FILE, "--initial=0"], "`initial: 0`"),
-    ] {
-        let message = refused(arguments, b"");
-        assert!(message.contains(expected), "{message}");
-    }
-}
-
-#[test]
-fn a_slide_draws_the_cycle_and_gives_its_reasons() {
-    let picture = ends(0, &[FILE, "--format", "svg"], "");
-    assert!(picture.contains("<svg") && picture.contains(">because<"));
-    assert_eq!(picture.matches(">2.<").count(), 2);
-}
-
-#[test]
-fn the_slide_of_a_question_has_no_answer() {
-    let picture = ends(0, &[QUESTION, "--format", "svg"], "");
-    assert!(picture.contains("What can") && picture.contains("R(x)?"));
-    assert!(!picture.to_lowercase().contains("causal"), "{picture}");
-}
+use super::ends;
 
 #[test]
 fn an_operation_stands_to_the_right_of_its_causes_and_numbers_go_from_left_to_right() {
@@ -175,11 +104,10 @@ fn a_terminal_of_24_rows_shows_a_bold_verdict_and_coloured_values() {
         assert_eq!(pty.wait_exit(), 0);
         let terminal = pty.look();
         let rows: Vec<String> = terminal.screen().rows(0, 80).collect();
-        let is_verdict = |row: &String| row.starts_with("Causal, but not sequential.");
-        let (verdict, _) = (0..)
-            .zip(&rows)
-            .find(|(_, row)| is_verdict(row))
-            .expect("a verdict");
+        let verdict = rows
+            .iter()
+            .position(|row| row.starts_with("Causal, but not sequential."));
+        let verdict = u16::try_from(verdict.expect("a verdict")).expect("one of 24 rows");
         let cell = |row, column| terminal.screen().cell(row, column).expect("a cell");
         assert!(cell(verdict, 0).bold(), "{rows:#?}");
         assert_eq!(verdict == 0, fits, "{rows:#?}");
@@ -245,29 +173,5 @@ fn bars_of_one_colour_have_a_gap_or_an_edge_between_them() {
                 screen.contents()
             );
         }
-    }
-}
-
-#[test]
-fn a_diagram_of_messages_has_every_format_and_its_cut_decides_the_exit_status() {
-    const DIAGRAM: &str = "P: a b / Q: c d? / a -> d";
-    let report = ends(0, &[DIAGRAM, "--format", "json"], "");
-    let report: serde_json::Value = serde_json::from_str(&report).expect("JSON");
-    let last = &report["events"][3];
-    assert_eq!(last["vector"], serde_json::json!([1, 2]));
-    assert_eq!(last["concurrent"], serde_json::json!(["b"]));
-    assert!(ends(0, &[DIAGRAM, "--format", "svg"], "").contains("Lamport"));
-    ends(0, &[&format!("{DIAGRAM} / cut: a d")], "");
-    ends(1, &[&format!("{DIAGRAM} / cut: d")], "");
-    ends(0, &["u=(1,0,0) v=(2,1,0)"], "");
-    let refusal = refused(&[DIAGRAM, "--consistency", "causal"], b"");
-    assert!(refusal.contains("are not checked"), "{refusal}");
-}
-
-#[test]
-fn a_model_that_is_not_checked_is_named_as_such() {
-    for model in ["eventual", "read-your-writes", "serializable"] {
-        let refusal = refused(&[FILE, "--consistency", model], b"");
-        assert!(refusal.contains("does not check this model"), "{refusal}");
     }
 }

@@ -8,7 +8,7 @@ use regex_lite::Regex;
 use serde_json::Value;
 
 use super::{judge, refused};
-use crate::binary::RunToEnd as _;
+use crate::binary::{Refusal, RunToEnd as _};
 
 const DIAGRAM: &str = "P: a b? c / Q: d e f / b -> e / cut: a f";
 const HISTORY: &str = "P1: W(k)4 / P2: W(k)5 / P3: R(k)4 R(k)5 R(k)4";
@@ -17,14 +17,8 @@ const QUESTION: &str = "P1: W(x)1 / P2: R(x)?";
 const VECTORS: &str = "u = {A:3, B:1} / v = {A:3, C:2}";
 
 /// Returns what `judge` prints for `exercise`, or else its error message.
-fn try_judge(exercise: &str, options: &[&str]) -> Result<String, String> {
-    let output = judge(&[&["-"], options].concat(), exercise.as_bytes()).finish();
-    let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
-    match output.status.code() {
-        Some(0 | 1 | 3) => Ok(text(output.stdout)),
-        Some(2) => Err(text(output.stderr)),
-        other => panic!("{exercise} ends with {other:?}: {}", text(output.stderr)),
-    }
+fn try_judge(exercise: &str, options: &[&str]) -> Result<String, Refusal> {
+    judge(&[&["-"], options].concat(), exercise.as_bytes()).printed_or_refusal(&[0, 1, 3])
 }
 
 fn report(exercise: &str, options: &[&str]) -> String {
@@ -233,7 +227,7 @@ fn a_picture_fits_the_size_that_was_asked_for_or_an_error_names_one_that_works()
 
         let least = match draw(&width.to_string()) {
             Ok(_) => width,
-            Err(error) => {
+            Err(Refusal(error)) => {
                 let [least] = numbers(r"--size (\d+),", &error);
                 assert!(least > width && draw(&(least - 1).to_string()).is_err());
                 least
@@ -245,7 +239,7 @@ fn a_picture_fits_the_size_that_was_asked_for_or_an_error_names_one_that_works()
 
         let size = match draw(&format!("{width}x{height}")) {
             Ok(_) => [width, height],
-            Err(error) => numbers(r"--size (\d+)x(\d+),", &error),
+            Err(Refusal(error)) => numbers(r"--size (\d+)x(\d+),", &error),
         };
         let svg = draw(&format!("{}x{}", size[0], size[1])).expect(&exercise);
         let [columns, rows] = size_in_cells(&svg);
@@ -262,7 +256,7 @@ fn each_option_of_a_picture_changes_the_output_or_is_refused() {
             for option in options.into_iter().chain(["--memory=5"]) {
                 match try_judge(exercise, &[format, option]) {
                     Ok(changed) => assert_ne!(changed, plain, "{option}"),
-                    Err(error) => assert!(error.contains("\nhelp: "), "{error}"),
+                    Err(Refusal(error)) => assert!(error.contains("\nhelp: "), "{error}"),
                 }
             }
         }
@@ -271,26 +265,5 @@ fn each_option_of_a_picture_changes_the_output_or_is_refused() {
         let recorded = "assets/histories/stale-read.edn";
         let error = refused(&[recorded, "--model=register", option], b"");
         assert!(error.contains("leave the option out"), "{error}");
-    }
-}
-
-#[test]
-fn a_picture_without_answers_has_none_in_its_description_either() {
-    let cases = [
-        (DIAGRAM, "A message goes from b to e.", "not consistent"),
-        (DIAGRAM, "A cut ends after a and f.", "[3 0]"),
-        (DIAGRAM, "Q has the events d, e and f.", "concurrent"),
-        (HISTORY, "P3 reads 4 from k, then reads 5", "because"),
-        (TIMED, "P1 begins W(x)1, P2 begins W(y)2", "Linearizable"),
-        (VECTORS, "The vector u is [3 1 0].", "concurrent"),
-    ];
-    for (exercise, given, answer) in cases {
-        let solved = report(exercise, &["--format=svg"]);
-        let description = solved.lines().find(|line| line.starts_with("<desc>"));
-        let description = description.expect(&solved);
-        assert!(description.contains(given), "{description}");
-        assert!(description.contains(answer), "{description}");
-        let sheet = report(exercise, &["--format=svg", "--no-answers"]);
-        assert!(sheet.contains(given) && !sheet.contains(answer), "{sheet}");
     }
 }

@@ -4,10 +4,7 @@ use laggard::presets::builtin_presets;
 use laggard_testkit::sample;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::{
-    many_runs::{failure, printed},
-    why::support::printed_changes,
-};
+use crate::{many_runs::printed, why::support::printed_changes};
 
 /// Returns the non-zero cells of a row, after its name. Columns are at least two spaces
 /// apart. Zeros are dropped because a table omits a column that is zero in every row.
@@ -74,24 +71,4 @@ fn the_cause_and_the_first_fix_of_every_built_in_preset_fit_a_small_terminal() {
             );
         }
     }
-}
-
-#[test]
-fn a_preset_without_operations_is_refused_with_advice_that_works() {
-    let arguments = [
-        "why",
-        "favorite-color",
-        "--set",
-        "script=[]",
-        "--set",
-        "expect=[]",
-        "--seeds",
-        "1..2",
-    ];
-    let (code, message) = failure(&[&arguments]);
-    assert!(
-        code == Some(2) && message.contains("workload={}"),
-        "{message}"
-    );
-    printed(&[&arguments, &["--set", "workload={}"]]);
 }

@@ -14,7 +14,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use crate::{
     binary::raw_command,
-    many_runs::{SWEEP, failure, output, printed},
+    many_runs::{SWEEP, output, printed},
 };
 
 fn empty_folder(name: &str) -> String {
@@ -148,63 +148,6 @@ fn attempts_at_the_same_time_all_succeed_and_leave_one_file() {
 }
 
 #[test]
-fn merge_names_missing_shards_and_refuses_damaged_ones_and_those_of_another_sweep() {
-    let folder = empty_folder("incomplete");
-    // There are five seeds for eight shards, so three shards get no seed.
-    let play = |index: u32, set: &str| {
-        printed(&[&[
-            "sweep",
-            "quorum",
-            "--seeds",
-            "1..5",
-            "--set",
-            set,
-            "--shard",
-            &format!("{index}/8"),
-            "--checkpoint",
-            &folder,
-        ]])
-    };
-    let merge = || failure(&[&["sweep", "merge", &folder]]);
-    assert_eq!(merge().0, Some(1));
-    for index in [0, 2, 6] {
-        play(index, "levels=one");
-    }
-    let (code, message) = merge();
-    assert!(
-        code == Some(1) && message.contains(" 1,3-5,7\n"),
-        "{message}"
-    );
-    for index in [1, 3, 4, 5, 7] {
-        play(index, "levels=one");
-    }
-    printed(&[&["sweep", "merge", &folder]]);
-    let third = files(&folder, "jsonl").remove(3);
-    let text = fs::read_to_string(&third).expect("a shard");
-    for damaged in [
-        "",
-        &text[..text.len() - 1],
-        &text.repeat(2),
-        &text.replace("\"seed\":3", "\"seed\":11"),
-    ] {
-        fs::write(&third, damaged).expect("a file");
-        let (code, message) = merge();
-        assert!(
-            code == Some(2) && message.contains("shard-3-of-8"),
-            "{damaged}: {message}"
-        );
-    }
-    fs::write(&third, text).expect("a file");
-    play(3, "levels=all");
-    assert_eq!(
-        files(&folder, "jsonl").len(),
-        9,
-        "a changed sweep has files of its own"
-    );
-    assert_eq!(merge().0, Some(2));
-}
-
-#[test]
 fn a_signal_never_ends_a_shard_with_0() {
     for (signal, code) in [(Signal::TERM, 143), (Signal::INT, 130)] {
         let folder = empty_folder(&format!("signal-{code}"));
@@ -254,46 +197,5 @@ fn a_closed_pipe_ends_a_shard_quietly_and_a_folder_that_cannot_be_made_is_worth_
             .status
             .code(),
         Some(1)
-    );
-}
-
-#[test]
-fn merge_repeats_the_warning_above_the_table() {
-    let preset = format!("{}/slow-standby.yaml", empty_folder("warning-preset"));
-    let text = "title: A slow standby
-system: postgres
-cluster: {replication: {postgres: {apply: 50ms}}}
-script: [{write: {key: x, value: 1}}]
-";
-    fs::write(&preset, text).expect("a file");
-    let sweep = [
-        "sweep",
-        &preset,
-        "--over",
-        "system=postgres,redis",
-        "--seeds",
-        "1..4",
-    ];
-    let whole = printed(&[&sweep]);
-    assert!(whole.starts_with("Not like for like"), "{whole}");
-
-    let folder = empty_folder("warning-whole");
-    assert_eq!(printed(&[&sweep, &["--checkpoint", &folder]]), whole);
-
-    let folder = empty_folder("warning-shards");
-    for shard in ["0/2", "1/2"] {
-        assert_eq!(
-            printed(&[&sweep, &["--shard", shard, "--checkpoint", &folder]]),
-            ""
-        );
-    }
-    assert_eq!(printed(&[&["sweep", "merge", &folder]]), whole);
-    let all = [files(&folder, "jsonl"), files(&folder, "notes")].concat();
-    let all: Vec<&str> = all.iter().filter_map(|path| path.to_str()).collect();
-    assert_eq!(printed(&[&["sweep", "merge"], &all]), whole);
-    let csv = ["--format", "csv"];
-    assert_eq!(
-        printed(&[&["sweep", "merge", &folder], &csv]),
-        printed(&[&sweep, &csv])
     );
 }

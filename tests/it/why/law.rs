@@ -6,6 +6,7 @@
 
 use std::{collections::BTreeMap, fmt::Write as _, sync::Arc};
 
+use anyhow::{Result, anyhow, bail, ensure};
 use laggard::cli::{FixScope, why_text, why_with_seeds_text};
 use laggard_explain::{
     diagnosis::DiagnosisSubject,
@@ -143,7 +144,7 @@ script:
 }
 
 /// Checks the answers about the worst problem of a preset, and returns the number of named fixes.
-fn check_preset(text: &str) -> Result<usize, String> {
+fn check_preset(text: &str) -> Result<usize> {
     let preset = scenario(text);
     let original = play(preset.clone());
     let run = &original.timeline;
@@ -154,20 +155,20 @@ fn check_preset(text: &str) -> Result<usize, String> {
     let named = report.named.iter();
     let changes: Vec<_> = named.map(|tested| tested.fix.change.set.clone()).collect();
 
-    let why = why_text(&mut run.copy(None), "").map_err(|error| error.to_string())?;
+    let why = why_text(&mut run.copy(None), "").map_err(|error| anyhow!("{error}"))?;
     let listed = printed_changes(&why);
     if listed != changes {
-        return Err(format!("the search names {changes:?}, unlike\n{why}"));
+        bail!("the search names {changes:?}, unlike\n{why}");
     }
-    check_list(&preset, &report, &why).map_err(|failure| format!("{failure}\n{why}"))?;
+    check_list(&preset, &report, &why).map_err(|failure| anyhow!("{failure}\n{why}"))?;
     let own_seed = SeedRange {
         first: run.seed().0,
         last: run.seed().0,
     };
     let whole =
-        why_with_seeds_text(run, own_seed, FixScope::Named).map_err(|error| error.to_string())?;
+        why_with_seeds_text(run, own_seed, FixScope::Named).map_err(|error| anyhow!("{error}"))?;
     if printed_changes(&whole) != listed {
-        return Err(format!("the search names {changes:?}, unlike\n{whole}"));
+        bail!("the search names {changes:?}, unlike\n{whole}");
     }
 
     for (change, tested) in changes.iter().zip(&report.named) {
@@ -186,25 +187,29 @@ fn check_preset(text: &str) -> Result<usize, String> {
         } else {
             continue;
         };
-        return Err(format!("{failure} {change:?}\n{why}"));
+        bail!("{failure} {change:?}\n{why}");
     }
     Ok(changes.len())
 }
 
 /// Checks that luck comes last, that each fix states its limits, and that the system would not
 /// correct what a fix sets.
-fn check_list(preset: &Scenario, report: &FixReport, why: &str) -> Result<(), &'static str> {
+fn check_list(preset: &Scenario, report: &FixReport, why: &str) -> Result<()> {
     let fixes = &report.named;
     let is_corrected = |it: &TestedFix| it.scenario.caveat.is_some() && preset.caveat.is_none();
-    if !fixes.is_sorted_by_key(|it| it.bad_luck.is_some()) {
-        Err("a fix that needs luck precedes one that needs none")
-    } else if why.matches("Does not prevent:").count() != fixes.len() {
-        Err("a fix does not say what it does not prevent")
-    } else if fixes.iter().chain(&report.others).any(is_corrected) {
-        Err("a fix sets a value that the system would not use")
-    } else {
-        Ok(())
-    }
+    ensure!(
+        fixes.is_sorted_by_key(|it| it.bad_luck.is_some()),
+        "a fix that needs luck precedes one that needs none"
+    );
+    ensure!(
+        why.matches("Does not prevent:").count() == fixes.len(),
+        "a fix does not say what it does not prevent"
+    );
+    ensure!(
+        !fixes.iter().chain(&report.others).any(is_corrected),
+        "a fix sets a value that the system would not use"
+    );
+    Ok(())
 }
 
 fn restores_order(original: &Timeline, changed: &Timeline) -> bool {
@@ -218,7 +223,7 @@ fn restores_order(original: &Timeline, changed: &Timeline) -> bool {
 }
 
 /// Returns the report of the usual search. Fails if that gives up although a fix for the cause helps.
-fn search_fixes(run: &Timeline, subject: &DiagnosisSubject) -> Result<FixReport, String> {
+fn search_fixes(run: &Timeline, subject: &DiagnosisSubject) -> Result<FixReport> {
     let mut rewound = run.copy(None);
     if let DiagnosisSubject::Anomaly(anomaly) = subject {
         rewound.seek(anomaly.position);
@@ -233,12 +238,12 @@ fn search_fixes(run: &Timeline, subject: &DiagnosisSubject) -> Result<FixReport,
     if report.named.is_empty()
         && let Some(hidden) = helpful_fix(&report)
     {
-        return Err(format!("the search hides {:?}", hidden.fix.change.set));
+        bail!("the search hides {:?}", hidden.fix.change.set);
     }
     if report.state == SearchState::Done && helpful_fix(&report).is_none() {
         search.try_everything();
         if let Some(missed) = helpful_fix(&search.finish()) {
-            return Err(format!("the search misses {:?}", missed.fix.change.set));
+            bail!("the search misses {:?}", missed.fix.change.set);
         }
     }
     Ok(report)

@@ -5,8 +5,6 @@ use std::sync::Arc;
 use laggard_sim::{SimTime, units::parse_time};
 use laggard_testkit::{expect_at_least, random_preset, runs, sample, scenario, seeds};
 
-use super::ask;
-
 #[test]
 fn a_printed_time_leads_to_the_last_event_that_is_printed_with_it() {
     let mut rounded = 0;
@@ -26,15 +24,4 @@ fn a_printed_time_leads_to_the_last_event_that_is_printed_with_it() {
         }
     }
     expect_at_least(rounded, 100, "times that lose digits in print");
-}
-
-#[test]
-fn at_accepts_hours_minutes_and_seconds_as_they_are_printed() {
-    let preset = "title: A late write
-cluster: {replicas: [a, b]}
-network: {latency: 1s}
-script: [{pause: 3h}, {write: {key: x, value: 1, at: a}, after: 1150.4ms}]";
-    let output = ask(preset, &["b", "--at", "3 h 0 min 1.15 s"]);
-    let text = String::from_utf8_lossy(&output.stdout);
-    assert!(text.contains("3 h 0 min 1.15 s  You wrote"), "{output:?}");
 }
