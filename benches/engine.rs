@@ -14,9 +14,8 @@ mod w1;
 
 use std::{hint::black_box, sync::Arc, time::Duration};
 
-use clock::{cpu_time, median, wall_time};
-use laggard_live::{AutoPause, ClockState, Laboratory, LaboratoryOptions};
 use laggard_run::Timeline;
+use laggard_session::{AutoPause, LiveSession, SessionOptions};
 use laggard_sim::{
     EventQueue, Fact, NodeId, Probability, RandomPurpose, RunPosition, Seed, SimDuration, SimTime,
     Simulation,
@@ -24,6 +23,9 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_testkit::UnlessHalted as _;
+use laggard_view::ClockState;
+
+use clock::{cpu_time, median, wall_time};
 use plain_loop::PlainLoop;
 use w1::{KEYS, steps_for, w1};
 
@@ -386,21 +388,21 @@ impl Subject for WithTimeline {
     }
 }
 
-/// The laboratory as the screen uses it, taking regular snapshots with verdicts and metrics.
+/// The session as the screen uses it, taking regular snapshots with verdicts and metrics.
 struct Watched {
-    laboratory: Laboratory,
+    live: LiveSession,
     looked: Duration,
 }
 
 impl Watched {
     fn new(replicas: usize, delay: SimDuration) -> Self {
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed: Seed(42),
             auto_pause: AutoPause::Never,
             clock: ClockState::Running,
         };
         Self {
-            laboratory: Laboratory::new(w1(replicas, delay), start),
+            live: LiveSession::new(w1(replicas, delay), start),
             looked: wall_time(),
         }
     }
@@ -408,12 +410,12 @@ impl Watched {
 
 impl Subject for Watched {
     fn run_to(&mut self, messages: u64) {
-        let steps = steps_for(messages, self.laboratory.timeline().simulation().scenario());
-        while steps > self.laboratory.timeline().position().step {
-            self.laboratory.advance(SimTime::MAX, 256);
+        let steps = steps_for(messages, self.live.timeline().simulation().scenario());
+        while steps > self.live.timeline().position().step {
+            self.live.advance(SimTime::MAX, 256);
             // Use the wall clock, because reading the CPU time costs as much as dozens of steps.
             if wall_time().saturating_sub(self.looked) >= Duration::from_millis(50) {
-                let snapshot = self.laboratory.snapshot();
+                let snapshot = self.live.snapshot();
                 black_box((
                     &*snapshot.view,
                     &*snapshot.focus.convergence,
@@ -429,7 +431,7 @@ impl Subject for Watched {
 /// Whole runs of the preset `quorum` with their verdicts, each with another seed.
 fn measure_short_runs() {
     const RUNS: u64 = 5_000;
-    let Ok(scenario) = laggard::presets::find("quorum").map(Arc::new) else {
+    let Ok(scenario) = laggard_screen::presets::find("quorum").map(Arc::new) else {
         return;
     };
     let start = cpu_time();

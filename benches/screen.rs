@@ -15,14 +15,12 @@ mod clock;
 
 use std::{sync::Arc, time::Duration};
 
-use laggard::tui::{
+use laggard_screen::tui::{
     frame::draw::present,
     keys::Action,
     state::{Effect, Ui, View},
 };
-use laggard_live::{
-    ActorHandle, AutoPause, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, spawn,
-};
+use laggard_session::{ActorHandle, AutoPause, SessionOptions, SessionRequest, spawn};
 use laggard_sim::{
     KeyId, Probability, RandomPurpose, Seed, SimDuration, SimTime,
     action::{AntiEntropy, AntiEntropyMode, AntiEntropySchedule, DigestKind},
@@ -34,6 +32,7 @@ use laggard_term::{
     screen::Screen,
     theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
+use laggard_view::{ClockState, Snapshot};
 use ratatui::layout::Size;
 use strum::VariantArray;
 
@@ -67,7 +66,7 @@ impl Driver {
             .start_paused(true)
             .build()
             .expect("a runtime");
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed: Seed(42),
             auto_pause: AutoPause::Never,
             clock: ClockState::Running,
@@ -87,7 +86,7 @@ impl Driver {
     }
 
     /// Sends a request and waits for the resulting snapshot.
-    fn ask(&mut self, request: LaboratoryRequest) {
+    fn ask(&mut self, request: SessionRequest) {
         self.handle.snapshots.mark_unchanged();
         self.handle.requests.send(request).expect("the actor lives");
         let snapshots = &mut self.handle.snapshots;
@@ -189,7 +188,7 @@ fn measure_frames(frames: usize) {
                 driver.turn_to(view);
                 driver.act(Action::Write);
                 driver.wait(1_000);
-                driver.ask(LaboratoryRequest::Frame);
+                driver.ask(SessionRequest::Frame);
                 driver.draw();
                 let mut still = Times::default();
                 for _ in 0..frames {
@@ -203,7 +202,7 @@ fn measure_frames(frames: usize) {
                         driver.act(Action::Write);
                     }
                     driver.wait(50);
-                    snapshot.take(|| driver.ask(LaboratoryRequest::Frame));
+                    snapshot.take(|| driver.ask(SessionRequest::Frame));
                     bytes += moving.take(|| driver.draw());
                 }
                 println!(
@@ -253,7 +252,7 @@ fn measure_seeks(seeks: usize) {
         let mut until = SimTime::ZERO;
         while driver.snapshot().playhead.branch_end.step < SEEK_STEPS {
             until = until + SimDuration::millis(100);
-            driver.ask(LaboratoryRequest::SeekTime(until));
+            driver.ask(SessionRequest::SeekTime(until));
             while driver.snapshot().view.position.time < until {
                 driver.wait(1);
             }
@@ -268,7 +267,7 @@ fn measure_seeks(seeks: usize) {
                 as u64
                 * 1_000;
             random.take(|| {
-                driver.ask(LaboratoryRequest::SeekTime(SimTime(to)));
+                driver.ask(SessionRequest::SeekTime(SimTime(to)));
                 driver.draw()
             });
         }

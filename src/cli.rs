@@ -8,13 +8,11 @@
 mod admin_code;
 mod args;
 mod check;
-mod check_result;
 mod command_tree;
 mod commands;
 mod config;
 mod error;
 mod export;
-mod fix_list;
 mod homework;
 mod input;
 mod linear;
@@ -29,7 +27,6 @@ mod quit;
 mod run;
 mod screen;
 mod screen_settings;
-mod verbosity;
 mod why;
 
 #[cfg(feature = "native")]
@@ -42,10 +39,7 @@ pub use edition::run;
 #[cfg(feature = "native")]
 use native as edition;
 #[cfg(feature = "native")]
-pub use native::{parser, why_with_seeds_text};
-pub use run::{RunText, run_text};
+pub use native::parser;
 pub use screen_settings::settings_table;
-pub use verbosity::Verbosity;
 #[cfg(not(feature = "native"))]
 use web as edition;
-pub use why::{FixScope, why_text};

@@ -6,7 +6,7 @@ use std::{
     path::PathBuf,
 };
 
-use laggard_live::ServerInfo;
+use laggard_session::ServerInfo;
 use laggard_support::{
     files::{WriteMode, state_folder, write_whole_file},
     io::describe_io_error,

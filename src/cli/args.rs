@@ -7,8 +7,7 @@ mod play;
 
 use std::{net::SocketAddr, num::NonZeroUsize, path::PathBuf};
 
-use clap::{ValueEnum, builder::PossibleValue};
-use strum::VariantArray;
+use clap::ValueEnum;
 
 #[cfg(feature = "native")]
 pub(super) use self::output::OutputFileArg;
@@ -18,8 +17,10 @@ pub(super) use self::{
     output::{OutputArgs, ReportFormat},
     play::PlayArgs,
 };
-use super::{edition, verbosity::Verbosity};
-use crate::tui::state::{Motion, Toggle, View};
+use laggard_report::Verbosity;
+use laggard_screen::tui::state::{Motion, Toggle, View};
+
+use super::edition;
 
 /// The options that make no sense with `--linear`.
 const SCREEN_OPTIONS: [&str; 8] = [
@@ -311,16 +312,6 @@ pub(super) enum ExportFormatArg {
     Cast,
     /// A link that opens the preset in the web page
     Link,
-}
-
-impl ValueEnum for View {
-    fn value_variants<'a>() -> &'a [Self] {
-        Self::VARIANTS
-    }
-
-    fn to_possible_value(&self) -> Option<PossibleValue> {
-        Some(PossibleValue::new(self.name()).help(self.doc()))
-    }
 }
 
 fn parse_ordinal(text: &str) -> Result<NonZeroUsize, &'static str> {

@@ -8,7 +8,12 @@ use std::sync::Arc;
 
 use laggard_export::json_document;
 use laggard_practice::ProblemError;
+use laggard_report::{CheckedPreset, FailedCheck};
 use laggard_run::{ExpectationResult, Outcome, check::Verdict};
+use laggard_screen::{
+    course::lessons::{lesson_name, unintroduced_terms},
+    presets::{builtin_text, lesson_names, problems_of},
+};
 use laggard_sim::{
     RunPosition, Seed, SharedSort, protocol::program::Program, scenario::Scenario, work,
 };
@@ -21,16 +26,11 @@ use self::{
 };
 use super::{
     args::{CheckArgs, ReportFormat},
-    check_result::{CheckedPreset, FailedCheck},
     edition,
     error::{CliResult, EXIT_REFUSED, exit_code},
     input::{check_story, load_quietly},
     output::print,
     program::with_program,
-};
-use crate::{
-    course::lessons::{lesson_name, unintroduced_terms},
-    presets::{builtin_text, lesson_names, problems_of},
 };
 
 /// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
@@ -148,7 +148,7 @@ fn load_for_check(
 fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
     let mut results = Vec::new();
     if let Some(goal) = &scenario.goal {
-        let verdict = laggard_live::check_goal(scenario, goal, seed);
+        let verdict = laggard_view::check_goal(scenario, goal, seed);
         results.push(ExpectationResult::other(
             Some(goal.line),
             "the goal",

@@ -173,11 +173,12 @@ fn is_blank(text: &[u8]) -> bool {
 #[cfg(test)]
 mod tests {
 
+    use laggard_screen::tui::state::Toggle;
+
     use super::{
         super::args::{ColorArg, ThemeArg},
         *,
     };
-    use crate::tui::state::Toggle;
 
     /// Returns a function that looks up variables in `pairs`.
     fn environment(pairs: &'static [(&str, &str)]) -> impl Fn(&str) -> Option<OsString> + Copy {

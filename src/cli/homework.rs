@@ -13,20 +13,20 @@ use laggard_preset::{
     migrations::{NewerVersion, ProblemHistory, StoredVersion},
     problem::quoted,
 };
-use laggard_sim::{Seed, scenario::Lesson};
-use laggard_support::{files::is_pattern, text::join};
-
-use super::{
-    error::CliResult,
-    input::{expand_lesson_lists, find_lesson, load},
-};
-use crate::{
+use laggard_screen::{
     course::{lessons::lesson_name, parts::Part},
     presets::problems_in_version,
     tui::{
         files::homework::{hidden_files, read_answers, read_sheet},
         state::Assignment,
     },
+};
+use laggard_sim::{Seed, scenario::Lesson};
+use laggard_support::{files::is_pattern, text::join};
+
+use super::{
+    error::CliResult,
+    input::{expand_lesson_lists, find_lesson, load},
 };
 
 #[derive(Debug, thiserror::Error)]

@@ -7,14 +7,20 @@ use std::{
 };
 
 use clap::CommandFactory as _;
-use laggard_explain::stage::is_stage;
-use laggard_live::{JOURNAL_EXTENSION, JournalReadError, SavedRun, StoryNotice};
+use laggard_explain::{stage::is_stage, story_check::StoryNotice};
 use laggard_preset::{
     ChangeError, WithChanges as _,
     problem::{DocumentError, nearest, quoted},
     similar_path,
 };
 use laggard_run::{Outcome, RunDetail, RunOptions, RunReport, run_with};
+use laggard_screen::{
+    course::{lessons::lesson_name, parts::Part},
+    link::RunLink,
+    presets::{LESSON_PREFIX, builtin_text, lesson_names},
+    tui::{preset_index::PRESETS, word_search::ranked_matches},
+};
+use laggard_session::{JOURNAL_EXTENSION, JournalReadError, SavedRun};
 use laggard_sim::{
     Seed, SimTime,
     scenario::{SavedStamp, Scenario},
@@ -24,21 +30,15 @@ use laggard_support::{
     encoding::{decode, decode_lossy},
     files::{has_extension, open_input},
     io::read_limited,
+    shell::shell_quote,
     text::join,
 };
-use laggard_term::shell::shell_quote;
 
 use super::{
     command_tree::command_for,
     edition,
     error::{CliError, CliResult},
     output::print_error,
-};
-use crate::{
-    course::{lessons::lesson_name, parts::Part},
-    link::RunLink,
-    presets::{LESSON_PREFIX, builtin_text, lesson_names},
-    tui::{preset_index::PRESETS, word_search::ranked_matches},
 };
 
 /// The reason why an argument cannot be used.

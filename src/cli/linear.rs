@@ -3,6 +3,7 @@
 
 use std::{borrow::Cow, cell::Cell, ops::ControlFlow, rc::Rc, sync::Arc};
 
+use laggard_screen::tui::{files::unsaved::UnsavedWork, linear::Repl, state::Assignment};
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_support::encoding::{EncodingError, decode_lossy};
 use laggard_term::platform::for_each_line;
@@ -15,7 +16,6 @@ use super::{
     quit::LastSave,
     screen::choose_course,
 };
-use crate::tui::{files::unsaved::UnsavedWork, linear::Repl, state::Assignment};
 
 #[derive(Debug, thiserror::Error)]
 enum InputError {

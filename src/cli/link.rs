@@ -4,13 +4,13 @@
 use std::{env, ffi::OsString, path::PathBuf};
 
 use laggard_preset::migrations::StoredVersion;
-use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
-
-use super::args::PageArgs;
-use crate::{
+use laggard_screen::{
     link::{LinkError, RunLink},
     presets::builtin_text,
 };
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
+
+use super::args::PageArgs;
 
 /// The name of the self-contained web page that `cargo xtask package web` builds.
 pub(super) const PAGE_FILE: &str = "laggard.html";

@@ -2,7 +2,6 @@
 
 mod args;
 mod command_group;
-mod figure_tables;
 mod find;
 mod grade;
 mod handout;
@@ -22,7 +21,6 @@ mod sweep;
 mod systems;
 mod threads;
 mod usage;
-mod varied_delays;
 mod watch;
 mod why_seeds;
 
@@ -39,6 +37,7 @@ use laggard_sim::{
 };
 use laggard_support::log_file;
 
+pub use self::help::parser;
 pub(super) use self::{
     args::Args,
     measured::{expand_changes, find_preset},
@@ -50,7 +49,6 @@ use self::{
     args::{CliCommand, UtilCommand},
     watch::WatchError,
 };
-pub use self::{help::parser, why_seeds::why_with_seeds_text};
 use super::{
     check, commands,
     error::{CliResult, EXIT_REFUSED},

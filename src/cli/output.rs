@@ -180,3 +180,14 @@ pub(super) fn report_failure(error: &io::Error) -> u8 {
     print_error(&format!("laggard: {error}"));
     1
 }
+
+/// Returns where the results are printed.
+#[cfg(feature = "native")]
+pub(super) fn page() -> laggard_report::figure_tables::Page {
+    use laggard_report::figure_tables::Page;
+
+    match laggard_term::platform::terminal_size() {
+        Ok((columns @ 1.., _)) if prints_to_terminal() => Page::Terminal(columns.into()),
+        _ => Page::Unbounded,
+    }
+}

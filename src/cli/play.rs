@@ -3,30 +3,30 @@
 use std::{net::SocketAddr, ops::ControlFlow, sync::Arc};
 
 use laggard_game::{GameChoice, GameSession, NamedLevel, solution_text};
-use laggard_live::{AutoPause, ClockState, LaboratoryOptions, class::participants::Classroom};
 use laggard_preset::problem::{nearest, quoted};
-use laggard_sim::{
-    Seed,
-    scenario::{PhoneAccess, Scenario},
-};
-use laggard_term::guard::{EnterError, TerminalGuard};
-
-use super::{
-    args::{PlayArgs, ServerArgs},
-    edition,
-    edition::{RunningServer, Server},
-    error::{CliError, CliResult},
-    input::{is_unknown_name, load, unknown_name_error},
-    linear::answer_lines,
-    output::{flush, print, print_result},
-    screen::{resolve_appearance, run_screen},
-};
-use crate::{
+use laggard_screen::{
     presets::{builtin_level, builtin_level_names, builtin_levels, builtin_text},
     tui::{
         files::unsaved::UnsavedWork,
         game::{self, GameClass, GameScreen, ProgressFile},
     },
+};
+use laggard_session::{AutoPause, SessionOptions, class::participants::Classroom};
+use laggard_sim::{
+    Seed,
+    scenario::{PhoneAccess, Scenario},
+};
+use laggard_term::guard::{EnterError, TerminalGuard};
+use laggard_view::ClockState;
+
+use super::{
+    args::{PlayArgs, ServerArgs},
+    edition::{self, RunningServer, Server},
+    error::{CliError, CliResult},
+    input::{is_unknown_name, load, unknown_name_error},
+    linear::answer_lines,
+    output::{flush, print, print_result},
+    screen::{resolve_appearance, run_screen},
 };
 
 /// The reason why the game cannot start.
@@ -158,7 +158,7 @@ fn open_class(address: SocketAddr, args: &ServerArgs) -> CliResult<(GameClass, R
         phones: PhoneAccess::Votes,
         ..Scenario::with_replicas(1)
     });
-    let options = LaboratoryOptions {
+    let options = SessionOptions {
         seed: Seed(0),
         auto_pause: AutoPause::Never,
         clock: ClockState::Running,

@@ -4,10 +4,10 @@
 use std::{fmt, path::Path};
 
 use laggard_preset::problem::quoted;
+use laggard_screen::presets::problems_of;
 use laggard_sim::{Seed, scenario::Scenario};
 
 use super::error::{CliError, CliResult};
-use crate::presets::problems_of;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ProblemCase<'a> {

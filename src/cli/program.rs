@@ -3,6 +3,7 @@
 
 use std::{path::Path, sync::Arc};
 
+use laggard_screen::presets::UnsuitablePreset;
 use laggard_sim::{
     action::ClusterSettings,
     protocol::program::{NotForPrograms, Program},
@@ -15,7 +16,6 @@ use super::{
     error::CliResult,
     input::apply_overrides,
 };
-use crate::presets::UnsuitablePreset;
 
 impl ProgramArgs {
     /// Returns the file that the option names.

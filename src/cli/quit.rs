@@ -5,13 +5,13 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
+use laggard_screen::tui::files::unsaved::{Ending, UnsavedWork};
 use laggard_term::platform::before_termination;
 
 use super::{
     error::EXIT_REFUSED,
     output::{print_error, report_failure},
 };
-use crate::tui::files::unsaved::{Ending, UnsavedWork};
 
 /// Prints the messages of a sitting that has ended. Returns the exit status.
 pub(super) fn report(ending: Ending) -> u8 {

@@ -2,19 +2,30 @@
 
 use std::{path::Path, sync::Arc};
 
-use laggard_live::{
-    ActorHandle, AutoPause, ClockState, JournalFolder, JournalWriter, LaboratoryOptions,
-    LaboratoryRequest, ServerInfo, class::participants::Classroom, spawn_on_own_thread,
-    spawn_with_journal,
-};
 use laggard_practice::StudentName;
+use laggard_screen::{
+    course::{bookmark::Bookmark, parts::Part},
+    link::RunLink,
+    presets::{DEFAULT_PRESET, LAB_STAGES, lesson_names, problems_of},
+    tui::{
+        app,
+        files::{unsaved::Ending, watch::PresetWatcher},
+        state::{Assignment, Effect, Toggle, Ui, UiOptions},
+    },
+};
+use laggard_session::{
+    ActorHandle, AutoPause, JournalFolder, JournalWriter, ServerInfo, SessionOptions,
+    SessionRequest, class::participants::Classroom, spawn_on_own_thread, spawn_with_journal,
+};
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_support::Platform;
 use laggard_term::{
     guard::{MouseCapture, TerminalGuard},
-    platform::{Platform, run_to_end},
+    platform::run_to_end,
     queries::Queries,
     theme::{ColourDepth, GlyphChoice, Glyphs, Theme, ThemeKind},
 };
+use laggard_view::ClockState;
 
 use super::{
     admin_code::startup_text,
@@ -29,16 +40,6 @@ use super::{
     input::{EmptyLessonList, apply_seed, expand_lesson_lists, find_lesson, load, load_quietly},
     output::{flush, print, report_failure},
     quit,
-};
-use crate::{
-    course::{bookmark::Bookmark, parts::Part},
-    link::RunLink,
-    presets::{DEFAULT_PRESET, LAB_STAGES, lesson_names, problems_of},
-    tui::{
-        app,
-        files::{unsaved::Ending, watch::PresetWatcher},
-        state::{Assignment, Effect, Toggle, Ui, UiOptions},
-    },
 };
 
 impl ScreenArgs {
@@ -231,7 +232,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
 
     let opens_at_end = RunLink::is_link(options.preset) && scenario.is_saved_session();
     if opens_at_end {
-        first_effects.push(Effect::Request(LaboratoryRequest::ToEnd));
+        first_effects.push(Effect::Request(SessionRequest::ToEnd));
     }
     // Pausing at a stale read helps a person who starts a run. HTTP clients would only
     // find the clock stopped.
@@ -240,7 +241,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     } else {
         AutoPause::FirstWriteAndReads
     };
-    let start = LaboratoryOptions {
+    let start = SessionOptions {
         seed: options.seed.unwrap_or(scenario.seed),
         auto_pause,
         clock: ClockState::Running,
@@ -318,7 +319,7 @@ fn open_server(args: &ServerArgs) -> CliResult<Option<Server>> {
 /// Starts the network actor. With a user's program, which may hang, it gets a thread of its own.
 fn spawn_actor(
     scenario: Arc<Scenario>,
-    options: LaboratoryOptions,
+    options: SessionOptions,
     server: Option<Server>,
     class: Arc<Classroom>,
 ) -> std::io::Result<(ActorHandle, Option<RunningServer>)> {

@@ -8,10 +8,10 @@
 use std::{collections::BTreeMap, fmt::Write as _};
 
 use clap::ValueEnum;
+use laggard_screen::tui::state::{Motion, Toggle};
 use laggard_term::theme::GlyphChoice;
 
 use super::args::{ColorArg, ThemeArg};
-use crate::tui::state::{Motion, Toggle};
 
 /// One setting, with its choices and its documentation.
 #[derive(Debug)]

@@ -17,8 +17,8 @@ use clap::{
     Parser, Subcommand,
     error::{ContextKind, ErrorKind},
 };
-use laggard_live::{
-    ActorHandle, JournalFolder, LaboratoryOptions, ServerInfo, class::participants::Classroom,
+use laggard_session::{
+    ActorHandle, JournalFolder, ServerInfo, SessionOptions, class::participants::Classroom,
 };
 use laggard_sim::{Seed, protocol::program::Program, scenario::Scenario};
 use laggard_support::text::{join, quoted};
@@ -35,8 +35,8 @@ use super::{
     run::run_preset,
     screen, why,
 };
-pub(super) use crate::presets::find_preset;
-use crate::{link::RunLink, tui::files::watch::PresetWatcher};
+pub(super) use laggard_screen::presets::find_preset;
+use laggard_screen::{link::RunLink, tui::files::watch::PresetWatcher};
 
 /// The web page of laggard.
 #[derive(Debug, Parser)]
@@ -199,7 +199,7 @@ impl Server {
     pub(super) fn spawn(
         self,
         _: Arc<Scenario>,
-        _: LaboratoryOptions,
+        _: SessionOptions,
         _: Option<JournalFolder>,
         _: Arc<Classroom>,
     ) -> io::Result<(ActorHandle, RunningServer)> {

@@ -1,24 +1,18 @@
 //! `laggard why PRESET WHAT` explains a stale replica, a read or a write. Without `WHAT`, it
 //! explains the worst problem of the run, and leaves the details out.
 
-mod answer;
-mod json;
-mod question;
-mod text;
-
-use std::{fmt::Display, sync::Arc};
+use std::sync::Arc;
 
 use laggard_explain::stage::{self, is_stage};
 use laggard_export::json_line;
-use laggard_preset::problem::quoted;
+use laggard_report::{FixScope, WhyAnswer, WhyError, WhyJson};
 use laggard_run::{Outcome, Timeline, is_cut_off};
 use laggard_sim::{Seed, SimTime, scenario::Scenario};
-use laggard_support::text::pluralize;
-use laggard_term::shell::{set_options, shell_quote, with_program_option};
-use thiserror::Error;
+use laggard_support::{
+    shell::{set_options, shell_quote, with_program_option},
+    text::pluralize,
+};
 
-pub(super) use self::answer::WhyAnswer;
-use self::{json::WhyJson, question::QuestionError};
 use super::{
     args::{ReportFormat, RunArgs, WhyArgs},
     error::{CliResult, OnlyForText, exit_code},
@@ -26,18 +20,6 @@ use super::{
     long_run::{WAY_ON, with_delayed_message},
     output::{print_error, print_result},
 };
-
-/// The reason why a question cannot be answered.
-#[derive(Debug, Error)]
-pub(super) enum WhyError {
-    #[error(
-        "--at {at}: the run ends at {end}, and nothing happens after that\nhelp: choose an \
-         earlier time, or leave out --at"
-    )]
-    AfterEnd { at: SimTime, end: SimTime },
-    #[error("cannot explain {}: {source}", quoted(.what))]
-    InvalidQuestion { what: String, source: QuestionError },
-}
 
 /// Returns the command that explains the worst problem of the run with these arguments.
 pub(super) fn command(args: &RunArgs) -> String {
@@ -57,15 +39,6 @@ pub(super) fn command(args: &RunArgs) -> String {
     );
     words.extend(args.story.name.iter().map(|name| format!("--story {name}")));
     with_program_option(&words.join(" "), args.program.path())
-}
-
-/// Which fixes an answer lists.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum FixScope {
-    /// The fixes for the cause.
-    Named,
-    /// Every change that the system has.
-    All,
 }
 
 impl WhyArgs {
@@ -219,14 +192,4 @@ fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
     } else {
         Outcome::Holds
     }))
-}
-
-/// Returns what `laggard why PRESET WHAT` prints at the playhead of `timeline`. For a read or a lost write, it
-/// also rewinds `timeline` to that moment.
-///
-/// # Errors
-///
-/// Fails if `what` names nothing that can be explained.
-pub fn why_text(timeline: &mut Timeline, what: &str) -> Result<String, impl Display + use<>> {
-    WhyAnswer::of(timeline, what, FixScope::Named).map(|answer| answer.text(timeline, &[]))
 }

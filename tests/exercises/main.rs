@@ -1,13 +1,49 @@
-//! Judges a history in a textbook's notation, whose first line has the verdicts that it must get.
-//! For a question, that line has the number of answers that each model allows.
+//! Lets `laggard judge` solve the exercises in this folder, and compares each answer with its stored
+//! text.
+//!
+//! The first line of a file in `histories` has the verdicts that it must get. For a question, that line
+//! has the number of answers that each model allows. A file in `clocks` has `# says:` lines.
 
-use std::{collections::BTreeMap, fs, path::Path};
+use std::{collections::BTreeMap, fs, path::Path, process::ExitCode};
 
 use assert_cmd::Command;
+use libtest_mimic::{Arguments, Trial};
 use serde_json::Value;
 
+fn main() -> ExitCode {
+    let mut trials = trials_of("histories", check_history);
+    trials.extend(trials_of("clocks", check_clocks));
+    libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
+}
+
+fn trials_of(subject: &str, check: fn(&Path) -> String) -> Vec<Trial> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("tests/exercises")
+        .join(subject);
+    let mut trials = Vec::new();
+    for entry in fs::read_dir(&folder).expect("a readable folder") {
+        let path = entry.expect("an entry of the folder").path();
+        let exercise = path.with_extension("txt");
+        assert!(exercise.is_file(), "{} has no exercise", path.display());
+        if path != exercise {
+            continue;
+        }
+        let name = path.file_stem().expect("a name").display().to_string();
+        let folder = folder.clone();
+        trials.push(Trial::test(format!("{subject}/{name}"), move || {
+            let mut settings = insta::Settings::new();
+            settings.set_snapshot_path(folder);
+            settings.set_prepend_module_to_snapshot(false);
+            settings.set_omit_expression(true);
+            settings.bind(|| insta::assert_snapshot!(name, check(&exercise)));
+            Ok(())
+        }));
+    }
+    trials
+}
+
 /// Checks the verdicts, and returns the text that `laggard judge` prints.
-pub(crate) fn check(path: &Path) -> String {
+fn check_history(path: &Path) -> String {
     let text = fs::read_to_string(path).expect("a readable case");
     let first_line = text.lines().next().expect("a line of verdicts");
     let pairs = first_line.trim_start_matches("# ").split(", ");
@@ -33,7 +69,7 @@ pub(crate) fn check(path: &Path) -> String {
 
 /// Checks the `# says:` lines of an exercise on clocks, which ignore the widths of blanks. Returns the
 /// text that `laggard judge` prints.
-pub(crate) fn check_clocks(path: &Path) -> String {
+fn check_clocks(path: &Path) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
     let output = command.arg("judge").arg(path).output().expect("a result");
     let report = String::from_utf8(output.stdout).expect("UTF-8");

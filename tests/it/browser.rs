@@ -2,7 +2,7 @@
 
 use std::{env, fs, path::Path};
 
-use laggard::presets::lesson_names;
+use laggard_screen::presets::lesson_names;
 use laggard_testkit::missing;
 use serde_json::json;
 use tempfile::NamedTempFile;

@@ -17,7 +17,7 @@ use std::{
     process::{Output, Stdio},
 };
 
-use laggard::presets::builtin_presets;
+use laggard_screen::presets::builtin_presets;
 use laggard_testkit::sample;
 use serde_json::Value;
 
@@ -124,7 +124,7 @@ fn a_reader_that_goes_away_ends_the_program_quietly() {
 /// `check presets/lessons/*.yaml` must pass, although a shell lists the lessons alphabetically.
 #[test]
 fn a_course_is_in_order_however_a_shell_lists_it() {
-    let mut lessons: Vec<String> = laggard::presets::lesson_names()
+    let mut lessons: Vec<String> = laggard_screen::presets::lesson_names()
         .map(|name| format!("presets/lessons/{name}.yaml"))
         .collect();
     let check = |lessons: &[String]| {

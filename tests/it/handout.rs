@@ -6,7 +6,7 @@ mod spoilers;
 
 use std::sync::LazyLock;
 
-use laggard::{
+use laggard_screen::{
     course::parts::{CLOSING_TITLE, Part},
     presets::lesson_names,
 };

@@ -2,11 +2,11 @@
 
 use std::{collections::BTreeSet, fs, path::Path, process::Output};
 
-use laggard::{
+use laggard_practice::{AnswerSheet, Homework, LessonProblems, Syllabus};
+use laggard_screen::{
     course::{lessons::lesson_name, parts::Part},
     presets::problems_of,
 };
-use laggard_practice::{AnswerSheet, Homework, LessonProblems, Syllabus};
 use laggard_sim::Seed;
 use laggard_testkit::{built_in, for_draws, runs};
 use proptest::{prelude::any, prop_assert, sample::Index, test_runner::TestCaseError};

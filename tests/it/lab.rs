@@ -8,9 +8,9 @@ use std::{
     sync::{Arc, Mutex},
 };
 
-use laggard::presets::{LAB_PARTS, LAB_STAGES};
 use laggard_program::{ChildProgram, TEMPLATE};
 use laggard_run::Outcome;
+use laggard_screen::presets::{LAB_PARTS, LAB_STAGES};
 use laggard_sim::{
     Seed,
     protocol::program::{CallResult, Program, ProgramCall},

@@ -1,31 +1,32 @@
 //! Links on the command line. `crates/laggard-web/test.js` opens them in the web page.
 
-use laggard::{
+use laggard_screen::{
     link::{DroppedFile, LinkError, RunLink},
     presets::builtin_presets,
 };
-use laggard_live::{AutoPause, ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest};
+use laggard_session::{AutoPause, LiveSession, SessionOptions, SessionRequest};
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_testkit::{built_in, scenario};
+use laggard_view::ClockState;
 
 use crate::binary::{RunToEnd as _, laggard};
 
-fn laboratory(scenario: Scenario, seed: Seed, request: LaboratoryRequest) -> Laboratory {
-    let options = LaboratoryOptions {
+fn live(scenario: Scenario, seed: Seed, request: SessionRequest) -> LiveSession {
+    let options = SessionOptions {
         seed,
         auto_pause: AutoPause::Never,
         clock: ClockState::Stopped,
     };
-    let mut laboratory = Laboratory::opened(scenario.into(), options);
-    drop(laboratory.handle(request));
-    drop(laboratory.run_to_completion(1_000, usize::MAX, |_| ()));
-    laboratory
+    let mut live = LiveSession::opened(scenario.into(), options);
+    drop(live.handle(request));
+    drop(live.run_to_completion(1_000, usize::MAX, |_| ()));
+    live
 }
 
-fn link_to_the_middle(name: &str, seed: Seed) -> (Laboratory, String) {
+fn link_to_the_middle(name: &str, seed: Seed) -> (LiveSession, String) {
     let scenario = built_in(name);
-    let half = LaboratoryRequest::RunScriptTo(scenario.script.len().div_ceil(2));
-    let mut shared = laboratory(scenario, seed, half);
+    let half = SessionRequest::RunScriptTo(scenario.script.len().div_ceil(2));
+    let mut shared = live(scenario, seed, half);
     let link = RunLink::to_moment(&shared.snapshot()).unwrap_or_else(|why| panic!("{name}: {why}"));
     (shared, link.to_string())
 }
@@ -45,7 +46,7 @@ fn the_link_of_a_moment_opens_that_moment_of_every_preset() {
         let session = scenario(&text);
         assert_eq!(session.seed, seed);
         let before = shared.snapshot();
-        let after = laboratory(session, seed, LaboratoryRequest::ToEnd).snapshot();
+        let after = live(session, seed, SessionRequest::ToEnd).snapshot();
         assert_eq!(
             (after.view.position, after.findings.tally),
             (before.view.position, before.findings.tally),

@@ -17,7 +17,7 @@ use std::{
     time::Duration,
 };
 
-use laggard::presets::{builtin_presets, builtin_text};
+use laggard_screen::presets::{builtin_presets, builtin_text};
 use laggard_testkit::{TestRng, runs, seeds};
 use rand::{RngExt as _, SeedableRng as _};
 

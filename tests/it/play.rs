@@ -2,12 +2,12 @@
 
 use std::{collections::BTreeSet, fs, path::Path, sync::Arc};
 
-use laggard::presets::{builtin_level, builtin_level_names};
 use laggard_game::{
     GameChoice, GamePosition, GameProgress, GameRun, GameSession, NamedLevel, TextTone,
     check_level, solution_text,
 };
 use laggard_run::{Outcome, Timeline, check::Verdict};
+use laggard_screen::presets::{builtin_level, builtin_level_names};
 use laggard_sim::{
     NodeId,
     action::{Command, NodeStatus},

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use laggard::presets::builtin_text;
 use laggard_explain::sentences::short_name;
 use laggard_preset::{DocumentErrors, RenderStyle, parse, schema::schema};
+use laggard_screen::presets::builtin_text;
 use laggard_sim::scenario::Scenario;
 use laggard_testkit::{TestRng, expect_at_least, preset_names, rng, runs, scenario};
 use rand::{RngExt as _, seq::IteratorRandom as _};

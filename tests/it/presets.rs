@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use laggard::presets::builtin_presets;
 use laggard_explain::run;
-use laggard_live::check_goal;
 use laggard_run::{Outcome, RunReport, check::Verdict};
+use laggard_screen::presets::builtin_presets;
 use laggard_sim::{Fact, Seed, scenario::Scenario};
 use laggard_testkit::{built_in, sample, scenario};
+use laggard_view::check_goal;
 
 /// Returns fixed seeds, because some expectations are only likely. For example, `lossy-network`
 /// expects a stale read, and about one run in 25 has none.

@@ -7,7 +7,6 @@ use std::{
     process::Output,
 };
 
-use laggard::link::RunLink;
 use laggard_explain::statistics::PUBLISHED_FITS;
 use laggard_preset::{
     WithChanges as _,
@@ -15,6 +14,7 @@ use laggard_preset::{
     latencies::{LatencyError, Measurement, expand_preset, parse_unit},
 };
 use laggard_run::check::{ProbeOutcome, ReadProbe};
+use laggard_screen::link::RunLink;
 use laggard_sim::{KeyId, NodeId, Seed, SimDuration, Simulation, scenario::Scenario};
 use laggard_testkit::{built_in, runs, sample, scenario};
 use serde_json::Value;

@@ -9,12 +9,12 @@ use std::{
 };
 
 use laggard_history::fnv1a_32;
-use laggard_live::{
-    AutoPause, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, StatusMessage,
-    spawn_with_journal,
+use laggard_session::{
+    AutoPause, JournalFolder, JournalWriter, SessionOptions, spawn_with_journal,
 };
 use laggard_support::files::{has_extension, list_folder};
 use laggard_testkit::{preset_names, repository};
+use laggard_view::{ClockState, StatusMessage};
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::Value as Json;
 use tempfile::TempDir;
@@ -177,7 +177,7 @@ async fn every_stored_journal_is_resumed_with_all_its_commands_and_keeps_its_rec
         let (saved, file) = session.open().expect("a valid journal");
         assert_eq!(saved.damage_warning(), None, "{}", journal.display());
         let script = saved.clone().into_session().expect("a session").script;
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed: saved.scenario.seed,
             auto_pause: AutoPause::Never,
             clock: ClockState::Stopped,

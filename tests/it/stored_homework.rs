@@ -10,12 +10,12 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use laggard::{
+use laggard_practice::Problem;
+use laggard_preset::migrations::{ProblemHistory, StoredVersion, VERSION};
+use laggard_screen::{
     course::{lessons::lesson_name, parts::Part},
     presets::{lesson_names, problems_in_version},
 };
-use laggard_practice::Problem;
-use laggard_preset::migrations::{ProblemHistory, StoredVersion, VERSION};
 use laggard_sim::Seed;
 use laggard_testkit::built_in;
 use serde::{Deserialize, Serialize};

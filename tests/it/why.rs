@@ -1,21 +1,11 @@
-//! Tests of `laggard why` and `--set`. Many cover mistakes that rule-based
-//! explanations once made.
+//! Tests of `laggard why` and `--set` that need the program or a session. The others are in
+//! `laggard-report`.
 
 mod form;
-mod instants;
-mod judgement;
-mod law;
 mod names;
 mod pasted;
-mod prevention;
-mod rates;
 mod replay;
-mod routing;
-mod sql;
-pub(crate) mod support;
-mod times;
 mod whole_run;
-mod writes;
 
 use std::process::Output;
 
@@ -52,8 +42,8 @@ fn a_repeated_background_event_is_printed_once_and_then_counted() {
     let elects = preset
         .replace("cut_off: refuse", "election: members")
         .replace("3h", "20m");
-    let runs = support::seeds()
-        .map(|seed| (preset, seed.0))
+    let runs = laggard_testkit::sample(1..=20, 10)
+        .map(|seed| (preset, seed))
         .chain([(&*elects, 1)]);
     for (preset, seed) in runs {
         let (lines, dropped) = lines_and_stopped_messages(preset, seed);

@@ -74,6 +74,7 @@ mod shown_problem;
 mod simplifications;
 pub mod stage;
 pub mod statistics;
+pub mod story_check;
 mod subject;
 mod violation;
 

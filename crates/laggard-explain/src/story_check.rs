@@ -61,7 +61,7 @@ impl StoryNotice {
     }
 
     /// Checks a saved session whose last step `run` has just performed.
-    pub(crate) fn of_session(run: &Timeline) -> Option<Self> {
+    pub fn of_session(run: &Timeline) -> Option<Self> {
         let Some(stamp) = comparable_stamp(run) else {
             return Self::of_scenario(run.simulation().scenario());
         };
@@ -74,7 +74,7 @@ impl StoryNotice {
     }
 
     /// Checks a stored run that has no result, which needs no replay.
-    pub(crate) fn of_scenario(scenario: &Scenario) -> Option<Self> {
+    pub fn of_scenario(scenario: &Scenario) -> Option<Self> {
         let stamp = scenario
             .saved
             .as_deref()
@@ -83,7 +83,8 @@ impl StoryNotice {
         Self::of_rules(stamp, scenario, &commands)
     }
 
-    pub(crate) fn of_rules(
+    /// Returns a notice if a rule that these `commands` use has changed since the run was stored.
+    pub fn of_rules(
         stamp: &SavedStamp,
         scenario: &Scenario,
         commands: &[&Command],
@@ -95,7 +96,8 @@ impl StoryNotice {
         })
     }
 
-    pub(crate) fn of_counts(stamp: &SavedStamp, then: RunCounts, now: RunCounts) -> Option<Self> {
+    /// Returns a notice if the counts of the run differ from those that were stored.
+    pub fn of_counts(stamp: &SavedStamp, then: RunCounts, now: RunCounts) -> Option<Self> {
         let version = StoredVersion::parse(&stamp.version).ok()?.to_string();
         (then != now).then_some(Self::Differs { version, then, now })
     }
@@ -127,7 +129,7 @@ impl fmt::Display for StoryNotice {
 }
 
 /// Returns the stamp for a saved session that ends at the playhead of `run`.
-pub(crate) fn stamp_of_session(run: &Timeline) -> SavedStamp {
+pub fn stamp_of_session(run: &Timeline) -> SavedStamp {
     // The result of a program's run depends on a file that the user goes on editing.
     if run.simulation().settings().program().is_some() {
         return stamp_with(None, None);
@@ -140,7 +142,7 @@ pub(crate) fn stamp_of_session(run: &Timeline) -> SavedStamp {
 
 /// Returns the counts at the playhead. A journal records them with each request, so their cost must
 /// not grow with the run.
-pub(crate) fn counts_so_far(run: &Timeline) -> RunCounts {
+pub fn counts_so_far(run: &Timeline) -> RunCounts {
     let ledger = run.ledger();
     let tally = ledger.tally;
     RunCounts {

@@ -10,7 +10,7 @@ use axum::{
     middleware::Next,
     response::{IntoResponse as _, Response},
 };
-use laggard_live::{
+use laggard_session::{
     AccessCodes, ServerInfo,
     class::participants::{Classroom, ParticipantStatus},
 };

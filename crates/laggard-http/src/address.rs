@@ -5,7 +5,7 @@ use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener},
 };
 
-use laggard_live::{ClockMode, ServerInfo};
+use laggard_session::{ClockMode, ServerInfo};
 use laggard_sim::SharedSort;
 
 use crate::access::generate_codes;

@@ -13,10 +13,11 @@ use axum::{
     response::Response,
 };
 use futures_util::StreamExt as _;
-use laggard_live::{
-    CallError, ClockMode,
+use laggard_session::{
+    ClockMode,
     class::participants::{HttpSession, JoinError, SessionSlot, SlotKind, active_client_names},
 };
+use laggard_view::CallError;
 use tokio::{sync::MutexGuard, time::sleep};
 
 use crate::{
@@ -212,8 +213,9 @@ mod tests {
     use axum::{Router, middleware::from_fn_with_state, routing::get};
     use hyper::service::Service as _;
     use hyper_util::service::TowerToHyperService;
-    use laggard_live::{AutoPause, ClockState, LaboratoryOptions, spawn};
+    use laggard_session::{AutoPause, SessionOptions, spawn};
     use laggard_testkit::built_in;
+    use laggard_view::ClockState;
 
     use super::*;
     use crate::routes;
@@ -225,7 +227,7 @@ mod tests {
         let auto_pause = AutoPause::Never;
         let (handle, _task) = spawn(
             scenario.into(),
-            LaboratoryOptions {
+            SessionOptions {
                 seed,
                 auto_pause,
                 clock: ClockState::Running,

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use laggard_explain::sentences::{OutcomeText, outcome_text, unknown_outcome_advice};
-use laggard_live::{Snapshot, class::participants::NAME_PREFIX, sentences::CallError};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{CommandError, OperationOutcome, action::OperationKind};
 use laggard_support::text::pluralize;
+use laggard_view::{NAME_PREFIX, Snapshot, sentences::CallError};
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
 use crate::{

@@ -7,8 +7,8 @@
 use std::sync::Arc;
 
 use axum::http::StatusCode;
-use laggard_live::{
-    CopyOperation, Snapshot,
+use laggard_session::{
+    CopyOperation,
     class::participants::{ClassState, Classroom, looks_like_name},
 };
 use laggard_sim::{
@@ -16,6 +16,7 @@ use laggard_sim::{
     action::{CausalContext, ConsistencyLevel, KeyOperation},
     scenario::PhoneAccess,
 };
+use laggard_view::Snapshot;
 
 use crate::{
     offers::WriteTarget,

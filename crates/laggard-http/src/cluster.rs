@@ -9,15 +9,16 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use laggard_export::value_json;
-use laggard_live::{ClockMode, ClockState, Snapshot};
 use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, check::PropertyVerdict};
+use laggard_session::ClockMode;
 use laggard_sim::{
     ClientId, ClusterView, NodeId, NodeStatus, ReplicaView, SimDuration,
     action::{Command, HealTarget, Membership},
     net::{ClientCut, ClientMessage, Partition, PartitionShape},
     scenario::{ScriptStep, StepAction, StepTiming},
 };
+use laggard_view::{ClockState, Snapshot};
 use serde::Serialize;
 use serde_json::Value as Json;
 

@@ -6,13 +6,13 @@
 use std::collections::BTreeMap;
 
 use axum::http::{HeaderName, HeaderValue, StatusCode};
-use laggard_live::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ActorId,
     action::CausalContext,
     data::{KeyState, VersionVector},
 };
+use laggard_view::Snapshot;
 use serde_json::Value as Json;
 
 use crate::problem::{HttpError, HttpResult};

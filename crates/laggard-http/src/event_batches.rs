@@ -5,8 +5,8 @@ use std::{sync::Arc, time::Duration};
 use axum::body::Bytes;
 use laggard_explain::EventLine;
 use laggard_export::json_line;
-use laggard_live::{MAX_EVENTS, Snapshot};
 use laggard_sim::{RunPosition, SimTime};
+use laggard_view::{MAX_EVENTS, Snapshot};
 use serde::Serialize;
 use tokio::{sync::watch, time::sleep};
 
@@ -37,7 +37,7 @@ pub(crate) struct EventText {
 
 const BATCH_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Publishes batches while there are listeners, until the laboratory ends.
+/// Publishes batches while there are listeners, until the session ends.
 pub(crate) async fn publish_events(
     mut snapshots: watch::Receiver<Arc<Snapshot>>,
     events: watch::Sender<EventBatch>,

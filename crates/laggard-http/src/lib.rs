@@ -10,19 +10,19 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use laggard_live::{ClockState, LaboratoryOptions, AutoPause};
+//! use laggard_live::{ClockState, SessionOptions, AutoPause};
 //! use tokio::io::{AsyncReadExt, AsyncWriteExt};
 //!
 //! # #[tokio::main(flavor = "current_thread")]
 //! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! let preset = "{title: Colors, cluster: {replicas: [oslo, lima]}, data: {color: blue}}";
 //! let scenario = laggard_preset::parse("example", preset.as_bytes()).expect("a valid preset");
-//! let options = LaboratoryOptions {
+//! let options = SessionOptions {
 //!     seed: scenario.seed,
 //!     auto_pause: AutoPause::Never,
 //!     clock: ClockState::Running,
 //! };
-//! let (actor, _task) = laggard_live::spawn(Arc::new(scenario), options);
+//! let (actor, _task) = laggard_session::spawn(Arc::new(scenario), options);
 //!
 //! let (listener, server) = laggard_http::listen("127.0.0.1:0".parse()?, None, &[])?;
 //! let address = listener.local_addr()?;
@@ -63,7 +63,7 @@
 //!   history       exports the whole run
 //!   metrics       counters for Prometheus
 //!   phones        the page for phones, and its endpoints
-//!     service       performs the operations of all handlers in the laboratory
+//!     service       performs the operations of all handlers in the session
 //!       class_guard   decides what a class may write; offers lists the values to choose from
 //!       answer        turns an operation into response headers or an error
 //!       problem       the format of every error

@@ -7,9 +7,9 @@ use axum::{
     http::header,
     response::{IntoResponse, Response},
 };
-use laggard_live::Snapshot;
 use laggard_run::check::Tally;
 use laggard_sim::{SimTime, percentile};
+use laggard_view::Snapshot;
 
 use crate::service::ServiceState;
 

@@ -1,13 +1,13 @@
 //! The writes from which students choose. They come from the preset, so none of them can put a
 //! student's own text or number on the screen.
 
-use laggard_live::{Snapshot, format_typed, offered_values};
 use laggard_sim::{
     KeyId,
     action::{CausalContext, KeyOperation},
     data::ValueKind,
 };
 use laggard_support::text::compact_value;
+use laggard_view::{Snapshot, format_typed, offered_values};
 
 use crate::problem::{HttpError, HttpResult};
 

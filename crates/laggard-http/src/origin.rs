@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use axum::http::{
     HeaderMap, HeaderName, Method, StatusCode, Uri, header, request::Parts, uri::Authority,
 };
-use laggard_live::ServerInfo;
+use laggard_session::ServerInfo;
 
 use crate::problem::{HttpError, HttpResult};
 
@@ -142,7 +142,7 @@ fn opens_link(request: &Parts) -> bool {
 #[cfg(test)]
 mod tests {
     use axum::{http::Request, response::IntoResponse as _};
-    use laggard_live::{AccessCodes, ClockMode};
+    use laggard_session::{AccessCodes, ClockMode};
 
     use super::*;
 

@@ -9,16 +9,15 @@ use axum::{
     http::{HeaderMap, StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
-use laggard_live::CallError;
 use laggard_sim::{
     ClusterView, CommandError, KeyId, NodeId, WriteId,
     action::{CausalContext, KeyOperation, WritePrecondition},
     data::{KeyState, Value, Version},
 };
+use laggard_view::CallError;
 
 use crate::{
-    context,
-    context::CONTEXT,
+    context::{self, CONTEXT},
     etag::WantedVersion,
     problem::{HttpError, HttpResult},
     resource::Resource,

@@ -5,13 +5,12 @@ use std::{io, net::TcpListener, sync::Arc};
 use axum::{
     Router,
     extract::Request,
-    http::StatusCode,
-    http::{HeaderValue, header},
+    http::{HeaderValue, StatusCode, header},
     middleware::{self, Next},
     response::Response,
     routing::{MethodRouter, get, post},
 };
-use laggard_live::{ActorHandle, ServerInfo, class::participants::Classroom};
+use laggard_session::{ActorHandle, ServerInfo, class::participants::Classroom};
 use laggard_sim::action::NodeFault;
 
 use crate::{

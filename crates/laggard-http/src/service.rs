@@ -1,4 +1,4 @@
-//! Performs the operations of HTTP requests in the laboratory.
+//! Performs the operations of HTTP requests in the session.
 
 use std::{
     net::IpAddr,
@@ -11,14 +11,12 @@ use axum::{
     http::{HeaderMap, HeaderName, StatusCode, request::Parts},
 };
 use laggard_export::find_key;
-use laggard_live::{
-    ActorHandle, CallError, CallerKind, ClockMode, CopyCall, CopyOperation, ExternalCall,
-    PausedClockPolicy, Snapshot,
-    class::participants::{Classroom, HttpSession, Participant, SlotKind},
-    sides::PHONE_SOURCE,
-};
 use laggard_preset::problem::nearest;
 use laggard_run::{CommandSource, check::run_history::RunOperation};
+use laggard_session::{
+    ActorHandle, CallerKind, ClockMode, CopyCall, CopyOperation, ExternalCall, PausedClockPolicy,
+    class::participants::{Classroom, HttpSession, Participant, SlotKind},
+};
 use laggard_sim::{
     ClientId, ClusterView, NodeId, OperationOutcome, Simulation,
     action::{
@@ -29,6 +27,7 @@ use laggard_sim::{
     protocol::ReplicaRole,
     scenario::limits::MAX_KEY_LENGTH,
 };
+use laggard_view::{CallError, Snapshot, sides::PHONE_SOURCE};
 use serde::Deserialize;
 use tokio::{
     sync::{Mutex, watch},

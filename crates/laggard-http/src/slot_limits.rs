@@ -8,7 +8,7 @@
 use std::{cmp::Reverse, collections::BTreeMap, net::IpAddr, sync::Arc};
 
 use axum::http::StatusCode;
-use laggard_live::class::participants::{
+use laggard_session::class::participants::{
     ClassState, GUARANTEED_SLOTS, SessionSlot, SlotKind, count_by_address,
 };
 use laggard_sim::scenario::limits::MAX_CLIENTS;
@@ -284,7 +284,7 @@ impl From<SlotRefusal> for HttpError {
 mod tests {
     use std::ops::Range;
 
-    use laggard_live::class::participants::Classroom;
+    use laggard_session::class::participants::Classroom;
 
     use super::*;
 

@@ -33,7 +33,7 @@ use crate::{
     error::StartError,
     options::{Answer, ClusterOptions, Port, ProxyOptions},
     proxy::Proxy,
-    report::{AcceptError, AcceptList, Design, Report, Verdict},
+    report::{AcceptError, AcceptList, Design, RaceVerdict, Report},
     rewind::ExistingServer,
     standbys::Cluster,
 };
@@ -101,11 +101,12 @@ fn detect_races(args: &Args) -> Result<u8, CliError> {
     write_files(&report, args)?;
     Ok(match report.verdict {
         _ if command_status != 0 => command_status,
-        Verdict::NoRaces => 0,
-        Verdict::Races => EXIT_RACES,
-        Verdict::NoReads | Verdict::NoCommits | Verdict::NothingJudged | Verdict::Incomplete => {
-            EXIT_UNKNOWN
-        }
+        RaceVerdict::NoRaces => 0,
+        RaceVerdict::Races => EXIT_RACES,
+        RaceVerdict::NoReads
+        | RaceVerdict::NoCommits
+        | RaceVerdict::NothingJudged
+        | RaceVerdict::Incomplete => EXIT_UNKNOWN,
     })
 }
 
@@ -136,7 +137,7 @@ fn run_at_server(url: &str, args: &Args, accepted: &AcceptList) -> Result<Finish
 
 /// A fallback or a retry runs only after a stale answer, so a run without any cannot see it.
 fn print_next_step(report: &Report, args: &Args) {
-    if report.verdict != Verdict::Races || report.answer == Answer::Stale {
+    if report.verdict != RaceVerdict::Races || report.answer == Answer::Stale {
         return;
     }
     match report.design {

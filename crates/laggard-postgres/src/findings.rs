@@ -9,8 +9,8 @@ use crate::{
     options::Answer,
     repetition::Read,
     report::{
-        AcceptList, Design, Handling, MissedWrite, Need, NotJudged, PrimaryRead, Race, Reason,
-        Report, Verdict, Warning,
+        AcceptList, Design, Handling, MissedWrite, Need, NotJudged, PrimaryRead, Race, RaceVerdict,
+        Reason, Report, Warning,
     },
     requests::Execution,
     results::Difference,
@@ -330,7 +330,7 @@ impl Findings {
             .iter()
             .map(|(warning, count)| warning.text(*count));
         let mut report = Report {
-            verdict: Verdict::Races,
+            verdict: RaceVerdict::Races,
             design,
             answer,
             reads: self.reads,
@@ -371,7 +371,7 @@ impl Findings {
         report
     }
 
-    fn verdict(&self, report: &Report) -> Verdict {
+    fn verdict(&self, report: &Report) -> RaceVerdict {
         let has_judged_primary = report
             .primary_reads
             .iter()
@@ -384,15 +384,17 @@ impl Findings {
             !has_judged_primary
         };
         match report.design {
-            _ if report.failures().next().is_some() => Verdict::Races,
+            _ if report.failures().next().is_some() => RaceVerdict::Races,
             _ if self.failure.is_some() || self.warnings.contains_key(&Warning::TooManyEntries) => {
-                Verdict::Incomplete
+                RaceVerdict::Incomplete
             }
-            Design::Rewind if is_set_up_wrongly => Verdict::NothingJudged,
-            Design::Standbys if self.reads == 0 => Verdict::NoReads,
-            Design::Standbys if self.commits == 0 && report.races.is_empty() => Verdict::NoCommits,
-            _ if report.gaps().next().is_some() => Verdict::Incomplete,
-            _ => Verdict::NoRaces,
+            Design::Rewind if is_set_up_wrongly => RaceVerdict::NothingJudged,
+            Design::Standbys if self.reads == 0 => RaceVerdict::NoReads,
+            Design::Standbys if self.commits == 0 && report.races.is_empty() => {
+                RaceVerdict::NoCommits
+            }
+            _ if report.gaps().next().is_some() => RaceVerdict::Incomplete,
+            _ => RaceVerdict::NoRaces,
         }
     }
 }

@@ -52,7 +52,7 @@ pub use options::{Answer, ClusterOptions, Port, ProxyOptions};
 pub use proxy::{Endpoint, Proxy};
 pub use report::{
     AcceptError, AcceptList, Design, Handling, MissedWrite, Need, NotJudged, PrimaryRead, Race,
-    Reason, Report, Verdict,
+    RaceVerdict, Reason, Report,
 };
 pub use results::Difference;
 pub use rewind::ExistingServer;

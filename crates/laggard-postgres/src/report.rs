@@ -10,6 +10,6 @@ mod warning;
 
 pub use accept::{AcceptError, AcceptList};
 pub use entries::{
-    Design, Handling, MissedWrite, Need, NotJudged, PrimaryRead, Race, Reason, Report, Verdict,
+    Design, Handling, MissedWrite, Need, NotJudged, PrimaryRead, Race, RaceVerdict, Reason, Report,
 };
 pub(crate) use warning::Warning;

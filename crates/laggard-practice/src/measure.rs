@@ -5,11 +5,9 @@
 
 use std::sync::Arc;
 
-use laggard_live::{
-    AutoPause, ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, Snapshot,
-    diagram::ClockedEvent, drawings::Exchange,
-};
+use laggard_session::{AutoPause, LiveSession, SessionOptions, SessionRequest};
 use laggard_sim::data::CausalOrder;
+use laggard_view::{ClockState, Snapshot, diagram::ClockedEvent, drawings::Exchange};
 use serde_yaml::{Mapping, Value};
 
 use crate::{
@@ -41,17 +39,17 @@ pub(crate) fn with_measurements(problem: &Problem, scope: &Scope) -> Result<Scop
 /// Returns what the screen shows after the last step.
 fn end_of(experiment: &Experiment<'_>) -> Result<Snapshot, Mistake> {
     let scenario = experiment.scenario("An experiment")?;
-    let options = LaboratoryOptions {
+    let options = SessionOptions {
         seed: scenario.seed,
         auto_pause: AutoPause::Never,
         clock: ClockState::Stopped,
     };
-    let mut laboratory = Laboratory::new(Arc::new(scenario), options);
+    let mut live = LiveSession::new(Arc::new(scenario), options);
     let steps = usize::try_from(MAX_STEPS).unwrap_or(usize::MAX);
     // A step that fails is reported when the choices are judged, with its line.
-    let _ = laboratory.handle(LaboratoryRequest::SkipScriptTo(usize::MAX));
-    let _ = laboratory.run_to_completion(steps, steps, |_| ());
-    Ok(laboratory.snapshot())
+    let _ = live.handle(SessionRequest::SkipScriptTo(usize::MAX));
+    let _ = live.run_to_completion(steps, steps, |_| ());
+    Ok(live.snapshot())
 }
 
 fn measure_all(wanted: &Mapping, mut scope: Scope, snapshot: &Snapshot) -> Result<Scope, Mistake> {

@@ -50,6 +50,7 @@
 
 #![warn(missing_docs)]
 
+mod base;
 mod change;
 pub mod document;
 pub mod file;
@@ -71,6 +72,7 @@ pub mod systems;
 pub mod terms;
 mod validate;
 
+pub use base::base_preset;
 pub use change::{
     ChangeError, ChangeProblem, CommandChange, Placement, WithChanges, needs_own_script,
     similar_path::similar_path, steps_before_read, written_entries,

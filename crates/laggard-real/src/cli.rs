@@ -156,7 +156,7 @@ fn run(args: &Args) -> Result<ExitCode, FatalError> {
     };
     let mut presets = Vec::new();
     for name in names {
-        let scenario = laggard::presets::find(&name)?;
+        let scenario = laggard_screen::presets::find(&name)?;
         presets.push(NamedPreset { name, scenario });
     }
 

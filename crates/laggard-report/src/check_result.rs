@@ -8,17 +8,17 @@ use laggard_support::text::join;
 use serde::Serialize;
 
 /// The result of checking a valid preset.
-pub(super) struct CheckedPreset {
-    pub(super) outcome: Outcome,
+pub struct CheckedPreset {
+    pub outcome: Outcome,
     /// The number of checks, including those that hold.
-    pub(super) checks: usize,
-    pub(super) failures: Vec<FailedCheck>,
-    pub(super) warnings: Vec<String>,
+    pub checks: usize,
+    pub failures: Vec<FailedCheck>,
+    pub warnings: Vec<String>,
 }
 
 /// A check that did not hold. It is displayed as one line of a report.
 #[derive(Debug, Serialize)]
-pub(super) struct FailedCheck {
+pub struct FailedCheck {
     name: String,
     /// The line of the preset that states the check, if one does.
     line: Option<usize>,
@@ -52,7 +52,7 @@ struct Moment {
 
 impl FailedCheck {
     /// Returns `None` if the check holds.
-    pub(super) fn of(result: &ExpectationResult) -> Option<Self> {
+    pub fn of(result: &ExpectationResult) -> Option<Self> {
         match result.verdict {
             Verdict::Holds => None,
             Verdict::Violated(_) => Some(Self::new(result, CheckOutcome::Violated)),
@@ -61,7 +61,7 @@ impl FailedCheck {
     }
 
     /// Describes a check whose result `--set` has changed.
-    pub(super) fn changed(result: &ExpectationResult) -> Self {
+    pub fn changed(result: &ExpectationResult) -> Self {
         Self::new(result, CheckOutcome::Changed)
     }
 

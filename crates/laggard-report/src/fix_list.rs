@@ -6,10 +6,9 @@ use laggard_explain::{
     fixes::{FixReport, SearchState, TestedFix},
     rerun::CountScope,
 };
-
-use laggard_term::{
-    paint::{cells, wrap_indented},
+use laggard_support::{
     shell::{Shell, set_options},
+    text_layout::{cells, wrap_indented},
 };
 use unicode_width::UnicodeWidthStr as _;
 

@@ -2,9 +2,7 @@
 //! preset's own run, it explains the first other run in which something does.
 
 use std::{
-    collections::BTreeMap,
-    fmt::{Display, Write as _},
-    sync::Arc,
+    collections::BTreeMap, convert::Infallible, fmt::Write as _, num::NonZeroUsize, sync::Arc,
 };
 
 use laggard_explain::{
@@ -13,93 +11,53 @@ use laggard_explain::{
 };
 use laggard_preset::WithChanges as _;
 use laggard_run::{Timeline, check::AnomalyKind};
-use laggard_search::sweep::{SeedRange, ShardIndex, SweepPlan, SweepVariant, VariantSettings};
+use laggard_search::sweep::{
+    SeedRange, ShardIndex, SweepPlan, SweepRow, SweepVariant, VariantSettings,
+};
 use laggard_sim::scenario::Scenario;
-use laggard_support::text::pluralize;
-use laggard_term::shell::{set_options, shell_quote};
+use laggard_support::{shell::set_options, text::pluralize};
 use unicode_width::UnicodeWidthStr as _;
 
-use super::{
-    args::WhySeedsArgs,
-    figure_tables::{NamedRow, heading_text, runs_text, table_text},
-    sweep::play_all,
-    varied_delays::varied_delays,
-};
-use crate::cli::{
-    args::ReportFormat,
-    error::{CliResult, OnlyForText},
+use crate::{
+    figure_tables::{NamedRow, Page, runs_text},
     fix_list::{WIDTH, wrapped},
-    output::print_result,
-    why::{self, FixScope, WhyAnswer, WhyError},
+    varied_delays::varied_delays,
+    why::{FixScope, WhyAnswer, WhyError},
 };
 
-/// The preset has neither a script nor a workload, so no fix could change anything.
-#[derive(Debug, thiserror::Error)]
-#[error(
-    "nobody reads or writes in this preset\n\
-     help: give it a script, or random clients: laggard why {} --seeds 1..100 --set {}",
-    shell_quote(.preset),
-    shell_quote("workload={}")
-)]
-struct NoOperations {
-    preset: String,
+/// Plays all runs of a plan, and hands each row to a function.
+pub type PlanPlayer<'a> = &'a dyn Fn(&SweepPlan, &mut dyn FnMut(&SweepRow));
+
+/// What `laggard why --seeds` is asked for.
+pub struct ManyRuns<'a> {
+    /// The seeds to play.
+    pub seeds: SeedRange,
+    /// The fixes to list.
+    pub scope: FixScope,
+    /// Where the answer is printed.
+    pub page: Page,
+    /// Chooses the threads, and may show the progress.
+    pub play: PlanPlayer<'a>,
 }
 
-pub(super) fn why(args: &WhySeedsArgs) -> CliResult {
-    let question = &args.question;
-    let Some(seeds) = args.seeds.value else {
-        return why::why(question);
-    };
-    question.output.write(|format| match format {
-        ReportFormat::Text => print_answer(args, seeds),
-        ReportFormat::Json => Err(OnlyForText("--seeds").into()),
-    })
-}
-
-fn print_answer(args: &WhySeedsArgs, seeds: SeedRange) -> CliResult {
-    let question = &args.question;
-    let mut timeline = question.play()?;
-    let scenario = timeline.simulation().scenario();
-    if scenario.script.is_empty() && scenario.workload.is_none() {
-        let preset = question.preset.clone();
-        return Err(NoOperations { preset }.into());
+impl ManyRuns<'_> {
+    /// Plays the seeds without further threads, for a pipe.
+    pub fn on_one_thread(seeds: SeedRange, scope: FixScope) -> Self {
+        Self {
+            seeds,
+            scope,
+            page: Page::Unbounded,
+            play: &play_on_one_thread,
+        }
     }
-    let runs = ManyRuns {
-        seeds,
-        threads: args.threads.value,
-        scope: question.scope(),
-    };
-    print_result(&runs.text(&mut timeline, question.what())?)
-}
 
-/// Returns what `laggard why --seeds` prints for the finished `timeline`. It uses one thread.
-///
-/// # Errors
-///
-/// Fails in the same cases as [`why_text`](crate::cli::why_text).
-pub fn why_with_seeds_text(
-    timeline: &Timeline,
-    seeds: SeedRange,
-    scope: FixScope,
-) -> Result<String, impl Display + use<>> {
-    let runs = ManyRuns {
-        seeds,
-        threads: Some(1),
-        scope,
-    };
-    runs.text(&mut timeline.copy(None), "")
-}
-
-struct ManyRuns {
-    seeds: SeedRange,
-    threads: Option<u16>,
-    scope: FixScope,
-}
-
-impl ManyRuns {
     /// Answers the question `what`, and adds a table of all seeds. If this run has no problem, it
     /// searches the other seeds, and then varies the delays, because fixed delays can hide a race.
-    fn text(&self, timeline: &mut Timeline, what: &str) -> Result<String, WhyError> {
+    ///
+    /// # Errors
+    ///
+    /// Fails if `what` names nothing that can be explained.
+    pub fn text(&self, timeline: &mut Timeline, what: &str) -> Result<String, WhyError> {
         let scenario = Arc::clone(timeline.simulation().scenario());
         let mut answer = WhyAnswer::of(timeline, what, self.scope)?;
         let unchanged = self.measure([&scenario]).remove(0);
@@ -181,7 +139,7 @@ impl ManyRuns {
         };
         let mut pooled = vec![PooledFigures::default(); plan.variants.len()];
         if !pooled.is_empty() {
-            play_all(&plan, self.threads, |row| {
+            (self.play)(&plan, &mut |row| {
                 pooled[row.variant].add(row.seed, &row.figures);
             });
         }
@@ -244,8 +202,8 @@ impl ManyRuns {
         let runs = runs_text(unchanged.runs(), rows.len(), self.seeds);
         format!(
             "\n{frequency}{}{}",
-            heading_text(scenario, &runs),
-            table_text("", &rows)
+            self.page.heading_text(scenario, &runs),
+            self.page.table_text("", &rows)
         )
     }
 
@@ -268,6 +226,13 @@ impl ManyRuns {
         }
         text
     }
+}
+
+fn play_on_one_thread(plan: &SweepPlan, consume: &mut dyn FnMut(&SweepRow)) {
+    let Ok(()) = plan.play::<Infallible>(0, NonZeroUsize::MIN, |rows| {
+        rows.iter().for_each(&mut *consume);
+        Ok(())
+    });
 }
 
 /// Says in how many of the `unchanged` runs an anomaly of this kind occurs. The table does not show

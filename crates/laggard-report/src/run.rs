@@ -1,7 +1,6 @@
-//! `laggard run`: plays a preset without a screen, and prints its events and its verdict.
+//! The text of `laggard run`: the events of a run, its totals and its verdict.
 
 mod event_log;
-mod json;
 mod repeated_lines;
 
 use std::sync::Arc;
@@ -11,8 +10,8 @@ use laggard_explain::{
     diagnosis::DiagnosisSubject,
     sentences::{outdated_entry_text, short_duration, stranded_text},
     stage::{self, Requirement, StageResult, is_stage},
+    story_check::StoryNotice,
 };
-use laggard_live::StoryNotice;
 use laggard_run::{
     ExpectationResult, Outcome, RunReport, Timeline,
     check::{AnomalyKind, Availability, Verdict, convergence_blocker},
@@ -22,15 +21,7 @@ use laggard_sim::{Fact, Seed, SimDuration, scenario::Scenario};
 use laggard_support::text::pluralize;
 
 use self::event_log::EventLog;
-use super::{
-    args::{ReportFormat, RunArgs},
-    check_result::FailedCheck,
-    error::{CliResult, OnlyForText, exit_code},
-    input::{apply_seed, load},
-    output::print,
-    verbosity::Verbosity,
-    why,
-};
+use crate::{check_result::FailedCheck, verbosity::Verbosity};
 
 /// The number of lost writes that the summary explains.
 const MAX_LOSSES: usize = 8;
@@ -51,7 +42,8 @@ pub struct RunText {
 }
 
 impl RunText {
-    fn outcome(&self) -> Outcome {
+    /// Returns the verdict of the stage, or else that of the checks.
+    pub fn outcome(&self) -> Outcome {
         match self.stage {
             Some(StageResult::Passed) => Outcome::Holds,
             Some(StageResult::Failed(_)) => Outcome::Violated,
@@ -61,59 +53,12 @@ impl RunText {
     }
 
     /// Returns true if `laggard why` has something to explain.
-    fn has_problem(&self) -> bool {
+    pub fn has_problem(&self) -> bool {
         match &self.stage {
             Some(result) => result.failure().is_some(),
             None => DiagnosisSubject::worst(&self.report.timeline).is_some(),
         }
     }
-}
-
-/// `laggard run`.
-pub(super) fn run_preset(args: &RunArgs) -> CliResult {
-    args.output.write(|format| print_run(args, format))
-}
-
-fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
-    let scenario = args.program.apply(&load(&args.preset)?, &args.set.values)?;
-    let scenario = apply_seed(
-        args.story.apply(scenario, &args.program)?,
-        args.seed.value.map(Seed),
-    )?;
-    let seed = args.seed.value.map_or(scenario.seed, Seed);
-    if format == ReportFormat::Json {
-        if args.verbosity() != Verbosity::Normal {
-            return Err(OnlyForText("--quiet or --verbose").into());
-        }
-        return Ok(json::run(&scenario, seed, args.work));
-    }
-    Ok(print_text(&scenario, seed, args))
-}
-
-/// Runs a preset, prints its events and a verdict, and returns the exit status. If something
-/// went wrong, it suggests `laggard why`.
-fn print_text(scenario: &Arc<Scenario>, seed: Seed, args: &RunArgs) -> u8 {
-    let verbosity = args.verbosity();
-    let why_command = why::command(args);
-    let text = args.work.play(&scenario.title, scenario, || {
-        run_text(scenario, seed, verbosity)
-    });
-    if verbosity == Verbosity::Quiet {
-        print(&format!("{}\n", text.summary.join("\n")));
-        return exit_code(text.outcome());
-    }
-    for line in text.heading.iter().chain(&text.events) {
-        print(&format!("{line}\n"));
-    }
-    print(&format!("\n{}\n", text.summary.join("\n")));
-    if text.has_problem() {
-        let answer = match scenario.settings.program() {
-            Some(_) => "the cause",
-            None => "the cause and the fixes",
-        };
-        print(&format!("\nFor {answer}: {why_command}\n"));
-    }
-    exit_code(text.outcome())
 }
 
 /// Runs a preset, and returns what `laggard run` prints.

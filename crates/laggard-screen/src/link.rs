@@ -10,15 +10,16 @@
 //! ```
 //!
 //! `TEXT` is YAML in base64url (RFC 4648, section 5). A moment is the last part of a saved session,
-//! which [`laggard_live::saved`] describes.
+//! which [`laggard_session::saved`] describes.
 
 use std::fmt;
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use laggard_live::{EncodeSessionError, Snapshot, saved};
 use laggard_preset::migrations::{NewerVersion, StoredVersion};
+use laggard_session::{EncodeSessionError, saved};
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_support::text::{is_unsafe_to_show, join};
+use laggard_view::Snapshot;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use thiserror::Error;
 
@@ -158,14 +159,16 @@ impl RunLink {
         let scenario = &snapshot.scenario;
         let session = saved::encode_session(snapshot.run())?;
 
-        let (setup, steps) = session.split_at(saved::base_preset(&scenario.text).len());
+        let (setup, steps) = session.split_at(laggard_preset::base_preset(&scenario.text).len());
         let moment = steps
             .split_inclusive('\n')
             .filter(|line| !line.trim_start().starts_with('#'))
             .collect();
         Ok(Self {
             moment: Some(moment),
-            ..Self::of_text(setup, |builtin| saved::base_preset(builtin) == setup)
+            ..Self::of_text(setup, |builtin| {
+                laggard_preset::base_preset(builtin) == setup
+            })
         })
     }
 
@@ -184,7 +187,7 @@ impl RunLink {
             .as_deref()
             .or_else(|| self.words.iter().find_map(|word| builtin_text(word)));
         let preset = preset.ok_or(LinkError::NoPreset)?;
-        Ok(Some(saved::base_preset(preset) + moment))
+        Ok(Some(laggard_preset::base_preset(preset) + moment))
     }
 }
 

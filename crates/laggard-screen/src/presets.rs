@@ -11,10 +11,11 @@ use std::{
     sync::OnceLock,
 };
 
+use laggard_builtins::PRESETS;
 use laggard_preset::problem::{DocumentError, DocumentErrors, quoted};
 use laggard_sim::{protocol::program::NotForPrograms, scenario::Scenario};
 use laggard_support::files::{YAML_EXTENSIONS, has_extension};
-pub(crate) use levels::builtin_levels;
+pub use levels::builtin_levels;
 pub use levels::{builtin_level, builtin_level_names};
 #[cfg(feature = "native")]
 pub use measured::{find_preset, find_preset_with_notes};
@@ -24,47 +25,10 @@ pub use problems::{problems_in_version, problems_of};
 #[cfg(not(feature = "native"))]
 pub use self::find as find_preset;
 
-macro_rules! presets {
-    ($($folder:literal: [$($name:literal)*])*) => {
-        /// The name and the text of each preset, in the order in which lists show them.
-        const PRESETS: &[(&str, &str)] =
-            &[$($(($name, include_str!(concat!("../", $folder, "/", $name, ".yaml"))),)*)*];
-    };
-}
-
-presets! {
-    "presets": ["favorite-color"]
-    "presets/lessons": [
-        "lesson-why" "lesson-replicas" "lesson-lag" "lesson-copies" "lesson-quorum" "lesson-sessions"
-        "lesson-conflicts"
-        "lesson-read-replicas" "lesson-monotonic" "lesson-timeouts" "lesson-cap" "lesson-histories"
-        "lesson-redis" "lesson-cassandra" "lesson-dynamo" "lesson-consensus"
-        "lesson-clocks" "lesson-merging" "lesson-levels" "lesson-retries" "lesson-gossip"
-        "lesson-caches" "lesson-ring"
-    ]
-    "presets/lab": ["lab-1" "lab-2" "lab-3" "lab-4" "lab-5" "lab-6" "lab-7" "lab-8" "lab-9"]
-    "presets": [
-        "cart" "split-brain" "quorum" "read-repair" "quorum-goes-back" "twelve-votes" "cap"
-        "siblings" "five-writes" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
-        "riak-siblings" "couchdb-notes" "dynamo-versions" "dynamo-sloppy"
-        "cassandra-hints" "cassandra-zombie" "cassandra-undead" "cassandra-multi-dc" "cassandra-new-node"
-        "dynamodb-stale-read" "dynamodb-index"
-        "clock-skew" "hlc"
-        "sessions" "user-profile" "comments" "photo-album" "baseball"
-        "lossy-network" "retry-after-remove"
-        "postgres-saved-profile" "postgres-price" "two-followers" "postgres-standby-ahead" "postgres-untold-standby" "cache-old-price" "cache-lagging-standby" "cache-per-process"
-        "patroni-follows-nobody" "mariadb-lost-order" "mariadb-zero-lag" "mysql-replica-gives-up" "mysql-errant-write"
-        "redis-wait" "redis-failover" "redis-after-the-heal" "mongodb-rollback" "mongodb-arbiter" "chain"
-        "dynamodb-global" "cosmos-levels"
-        "sixty-four"
-        "two-waves"
-    ]
-}
-
 /// A preset has something that does not apply to the user's program.
 #[derive(Debug, thiserror::Error)]
 #[error("this preset cannot run with --program: {0}")]
-pub(crate) struct UnsuitablePreset(#[from] NotForPrograms);
+pub struct UnsuitablePreset(#[from] NotForPrograms);
 
 /// The reason why a preset cannot take the place of the open one.
 #[derive(Debug, thiserror::Error)]
@@ -101,7 +65,7 @@ pub const LAB_PARTS: [(&str, &[&str]); 2] = {
 };
 
 /// The preset that opens if the command names none.
-pub(crate) const DEFAULT_PRESET: &str = "favorite-color";
+pub const DEFAULT_PRESET: &str = "favorite-color";
 
 /// The preset of the lesson `quorum` is called `lesson-quorum`.
 pub const LESSON_PREFIX: &str = "lesson-";

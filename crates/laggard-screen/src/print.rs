@@ -1,9 +1,9 @@
 //! Output for paper and for web pages, which is drawn without a terminal: a [`handout`] of a lesson,
 //! and the figures and animations of a run.
 
-pub(crate) mod animation;
+pub mod animation;
 pub(crate) mod description;
 #[cfg(feature = "native")]
 pub mod handout;
-pub(crate) mod illustration;
-pub(crate) mod replay;
+pub mod illustration;
+pub mod replay;

@@ -1,7 +1,7 @@
 //! The terminal user interface. It draws snapshots of the simulation and turns keys into actions.
 //!
 //! ```text
-//! terminal ──▶ keys ──▶ Action ──▶ act ──▶ Effect ──▶ app ──▶ laboratory
+//! terminal ──▶ keys ──▶ Action ──▶ act ──▶ Effect ──▶ app ──▶ session
 //!                                   │                             │
 //!                                   ▼                             │
 //! terminal ◀── frame ◀─────────── state, Snapshot ◀───────────────╯
@@ -9,7 +9,8 @@
 //!
 //! | module | responsibility |
 //! |-|-|
-//! | `app` | Connects the laboratory to the event loop. |
+//! | `app` | Connects the session to the event loop. |
+//! | `driver` | Stands in for the event loop in tests. |
 //! | `keys` | Lists every action with its keys. |
 //! | `act` | Carries out each action. |
 //! | `state` | Holds the selection, the open panel and all other state of the screen. |
@@ -25,7 +26,9 @@
 //! `game`, `linear` and `notes` are the other front ends. None of them imports another.
 
 mod act;
-pub(crate) mod app;
+pub mod app;
+#[cfg(not(target_family = "wasm"))]
+pub mod driver;
 pub mod files;
 pub mod frame;
 pub mod game;
@@ -35,12 +38,12 @@ pub mod linear;
 pub mod notes;
 mod panels;
 mod phrases;
-pub(crate) mod preset_index;
+pub mod preset_index;
 mod settings;
 pub mod state;
 pub(crate) mod views;
 mod vocabulary;
-pub(crate) mod word_search;
+pub mod word_search;
 
 #[cfg(test)]
 mod tests;

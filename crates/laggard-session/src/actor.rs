@@ -1,4 +1,4 @@
-//! The network actor drives a laboratory in real time. It takes requests from a channel, maps wall
+//! The network actor drives a session in real time. It takes requests from a channel, maps wall
 //! time to virtual time and publishes snapshots. No other part of the crate reads the wall clock.
 //!
 //! ```text
@@ -14,7 +14,7 @@
 //! # Design
 //!
 //! The screen and all HTTP clients share one run. They send their requests to the one task that
-//! owns the laboratory, which gives all commands a single order. The log records that order, so a
+//! owns the session, which gives all commands a single order. The log records that order, so a
 //! replay does not depend on how the tasks were scheduled.
 //!
 //! A message in the simulated network is an event in the simulation's queue, and not a task that
@@ -52,6 +52,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_support::io::describe_io_error;
+use laggard_view::{ClockState, Snapshot, Speed, sentences::CallError};
 use serde::Serialize;
 use tokio::{
     sync::{mpsc, oneshot, watch},
@@ -64,13 +65,10 @@ use crate::{
     actor::journal_writer::JournalWriter,
     class::copy::{CopyCall, CopyOperation},
     journal::{file::JournalFile, record::StatePart, saved_run::SavedRun},
-    laboratory::{
-        COUNTDOWN_STEP, ExternalCall, Laboratory, LaboratoryOptions, PendingCall,
-        request::LaboratoryRequest,
+    live_session::{
+        COUNTDOWN_STEP, ExternalCall, LiveSession, PendingCall, SessionOptions,
+        request::SessionRequest,
     },
-    sentences::CallError,
-    snapshot::{ClockState, Snapshot},
-    speed::Speed,
 };
 
 /// A handle for sending requests to the network actor and receiving its snapshots. The actor stops
@@ -78,7 +76,7 @@ use crate::{
 #[derive(Debug, Clone)]
 pub struct ActorHandle {
     /// The channel for requests. The result of a request appears in the next snapshot.
-    pub requests: mpsc::UnboundedSender<LaboratoryRequest>,
+    pub requests: mpsc::UnboundedSender<SessionRequest>,
     messages: mpsc::UnboundedSender<ActorMessage>,
     /// The latest snapshot. During a burst of calls it may be about 80 ms old. Use
     /// [`Self::fresh_snapshot`] to get the current state.
@@ -199,7 +197,7 @@ impl ActorHandle {
     pub async fn wait(&mut self, span: SimDuration) -> Result<(), CallError> {
         let end = self.fresh_snapshot().await.view.position.time + span;
         self.requests
-            .send(LaboratoryRequest::Wait(span))
+            .send(SessionRequest::Wait(span))
             .map_err(|_| CallError::Closed)?;
         let has_arrived = |snapshot: &Arc<Snapshot>| {
             snapshot.view.position.time >= end && snapshot.clock.state == ClockState::Stopped
@@ -268,14 +266,14 @@ impl ActorHandle {
 
 /// Starts the network actor on the current tokio runtime, without a journal. It stops when all
 /// handles are dropped.
-pub fn spawn(scenario: Arc<Scenario>, start: LaboratoryOptions) -> (ActorHandle, JoinHandle<()>) {
+pub fn spawn(scenario: Arc<Scenario>, start: SessionOptions) -> (ActorHandle, JoinHandle<()>) {
     spawn_with_journal(scenario, start, JournalWriter::default())
 }
 
 /// Like [`spawn`], but records the session with `journal` so that it can be resumed.
 pub fn spawn_with_journal(
     scenario: Arc<Scenario>,
-    start: LaboratoryOptions,
+    start: SessionOptions,
     journal: JournalWriter,
 ) -> (ActorHandle, JoinHandle<()>) {
     info!(
@@ -283,10 +281,10 @@ pub fn spawn_with_journal(
         seed = start.seed.0,
         "actor started"
     );
-    let mut actor = Actor::new(Laboratory::in_slices(scenario, start), journal);
+    let mut actor = Actor::new(LiveSession::in_slices(scenario, start), journal);
     let (requests, request_receiver) = mpsc::unbounded_channel();
     let (messages, message_receiver) = mpsc::unbounded_channel();
-    let (publish, snapshots) = watch::channel(Arc::new(actor.laboratory.snapshot()));
+    let (publish, snapshots) = watch::channel(Arc::new(actor.live.snapshot()));
     let task = tokio::spawn(actor.run(request_receiver, message_receiver, publish));
     let handle = ActorHandle {
         requests,
@@ -313,7 +311,7 @@ struct ClockReading {
 
 #[derive(Debug)]
 struct Actor {
-    laboratory: Laboratory,
+    live: LiveSession,
     journal: JournalWriter,
     clock: VirtualClock,
     /// The time at which the network actor's timer last woke it.
@@ -372,11 +370,11 @@ fn wall_now() -> Instant {
 }
 
 impl Actor {
-    fn new(mut laboratory: Laboratory, journal: JournalWriter) -> Self {
-        let (time, speed) = laboratory.take_clock_change().unwrap_or_default();
+    fn new(mut live: LiveSession, journal: JournalWriter) -> Self {
+        let (time, speed) = live.take_clock_change().unwrap_or_default();
         let now = wall_now();
         Self {
-            laboratory,
+            live,
             journal,
             clock: VirtualClock {
                 wall: now,
@@ -401,7 +399,7 @@ impl Actor {
 
     async fn run(
         mut self,
-        mut requests: mpsc::UnboundedReceiver<LaboratoryRequest>,
+        mut requests: mpsc::UnboundedReceiver<SessionRequest>,
         mut messages: mpsc::UnboundedReceiver<ActorMessage>,
         publish: watch::Sender<Arc<Snapshot>>,
     ) {
@@ -419,7 +417,7 @@ impl Actor {
                 request = requests.recv() => {
                     let Some(request) = request else {
                         // Records that did not fit on the disk get one more chance.
-                        self.journal.append(&mut self.laboratory);
+                        self.journal.append(&mut self.live);
                         info!("actor stopped");
                         return;
                     };
@@ -429,7 +427,7 @@ impl Actor {
                     self.receive_all(message, &mut messages, &mut requests)
                 }
                 Ok(()) = class.changed() => {
-                    self.journal.append(&mut self.laboratory);
+                    self.journal.append(&mut self.live);
                     if !self.has_new_warning(&publish) {
                         continue;
                     }
@@ -458,7 +456,7 @@ impl Actor {
 
     /// Appends to the journal, and then publishes a snapshot or sets the deadline for one.
     fn record_and_publish(&mut self, must_publish: bool, publish: &watch::Sender<Arc<Snapshot>>) {
-        self.journal.append(&mut self.laboratory);
+        self.journal.append(&mut self.live);
         if must_publish
             || self.has_new_warning(publish)
             || self.publish_due.is_some_and(|at| at <= wall_now())
@@ -479,8 +477,8 @@ impl Actor {
     /// once.
     fn handle_all(
         &mut self,
-        first: LaboratoryRequest,
-        requests: &mut mpsc::UnboundedReceiver<LaboratoryRequest>,
+        first: SessionRequest,
+        requests: &mut mpsc::UnboundedReceiver<SessionRequest>,
     ) -> bool {
         self.catch_up_fully();
         let mut must_publish = self.handle(first);
@@ -496,7 +494,7 @@ impl Actor {
         &mut self,
         first: ActorMessage,
         messages: &mut mpsc::UnboundedReceiver<ActorMessage>,
-        requests: &mut mpsc::UnboundedReceiver<LaboratoryRequest>,
+        requests: &mut mpsc::UnboundedReceiver<SessionRequest>,
     ) -> bool {
         self.catch_up_fully();
         let mut must_publish = false;
@@ -535,12 +533,12 @@ impl Actor {
     fn publish(&mut self, publish: &watch::Sender<Arc<Snapshot>>) {
         let burst_end = self.burst_ends_at();
         if burst_end.is_none() {
-            self.laboratory.advance_diagnoses();
+            self.live.advance_diagnoses();
         }
 
         let began = wall_now();
         self.measure_speed();
-        let mut snapshot = self.laboratory.make_snapshot(burst_end.is_some());
+        let mut snapshot = self.live.make_snapshot(burst_end.is_some());
         snapshot.clock.actual_speed = self.actual_speed;
         snapshot
             .session
@@ -563,8 +561,8 @@ impl Actor {
 
     /// Handles a request. Returns true if a snapshot, which carries the result, must be published
     /// at once.
-    fn handle(&mut self, request: LaboratoryRequest) -> bool {
-        let is_frame = matches!(request, LaboratoryRequest::Frame);
+    fn handle(&mut self, request: SessionRequest) -> bool {
+        let is_frame = matches!(request, SessionRequest::Frame);
         if !is_frame {
             debug!(request = %<&str>::from(&request), "request received");
         }
@@ -572,10 +570,10 @@ impl Actor {
         self.next_frame_by = None;
         // The journal follows only the current run, so record that run before it is replaced.
         if request.may_leave_the_run() {
-            self.journal.append(&mut self.laboratory);
+            self.journal.append(&mut self.live);
         }
         // The result is also the notification in the next snapshot.
-        drop(self.laboratory.handle(request));
+        drop(self.live.handle(request));
         self.apply_clock_change();
         self.fast_forward();
         must_publish
@@ -588,7 +586,7 @@ impl Actor {
 
     /// Returns true if a screen is about to ask for a snapshot, so that one made now would be wasted.
     fn expects_frame(&self) -> bool {
-        self.laboratory.is_running() && self.next_frame_by.is_some_and(|at| wall_now() < at)
+        self.live.is_running() && self.next_frame_by.is_some_and(|at| wall_now() < at)
     }
 
     /// Returns the time at which the current burst of calls ends if no further call arrives.
@@ -621,12 +619,12 @@ impl Actor {
             ActorMessage::Commands(commands, cause, responder) => {
                 let result = self
                     .reserve_journal()
-                    .and_then(|()| self.laboratory.submit_commands(commands, &cause));
+                    .and_then(|()| self.live.submit_commands(commands, &cause));
                 self.command_results.push((responder, result));
                 true
             }
             ActorMessage::Inspect(Inspection(respond)) => {
-                respond(self.laboratory.timeline().simulation());
+                respond(self.live.timeline().simulation());
                 // A call usually follows, and it should not have to wait for a snapshot.
                 self.publish_due.get_or_insert(wall_now() + MIN_SLEEP);
                 false
@@ -641,7 +639,7 @@ impl Actor {
                 self.may_publish_frame()
             }
             ActorMessage::AppendJournal(responder) => {
-                self.journal.append(&mut self.laboratory);
+                self.journal.append(&mut self.live);
                 let result = if self.journal.has_unwritten() {
                     Err(CallError::NotKept)
                 } else {
@@ -655,9 +653,9 @@ impl Actor {
                 false
             }
             ActorMessage::Resume(saved, file) => {
-                self.journal.append(&mut self.laboratory);
+                self.journal.append(&mut self.live);
                 self.journal.resume(Arc::clone(&saved), file);
-                self.laboratory.resume(saved);
+                self.live.resume(saved);
                 true
             }
         };
@@ -674,7 +672,7 @@ impl Actor {
         } else {
             self.reserve_journal()
         };
-        match reserved.and_then(|()| self.laboratory.submit_call(call)) {
+        match reserved.and_then(|()| self.live.submit_call(call)) {
             Ok(pending) => self.pending_calls.push((pending, responder)),
             Err(error) => self.answers.push(CallAnswer {
                 responder,
@@ -690,17 +688,17 @@ impl Actor {
         {
             self.reserve_journal()?;
         }
-        self.laboratory.answer_from_copy(call)
+        self.live.answer_from_copy(call)
     }
 
     fn reserve_journal(&mut self) -> Result<(), CallError> {
         self.journal
-            .reserve(&mut self.laboratory)
+            .reserve(&mut self.live)
             .map_err(|error| CallError::DiskFull(describe_io_error(&error)))
     }
 
     fn client_count(&self) -> usize {
-        self.laboratory.timeline().simulation().clients().len()
+        self.live.timeline().simulation().clients().len()
     }
 
     /// Advances virtual time for the calls that drive the clock themselves, for at most one slice.
@@ -711,7 +709,7 @@ impl Actor {
             if !self.has_clock_advancing_call() {
                 break;
             }
-            let had_event = self.laboratory.run_next_event();
+            let had_event = self.live.run_next_event();
             if !had_event {
                 for (call, _) in &mut self.pending_calls {
                     call.give_up();
@@ -729,7 +727,7 @@ impl Actor {
 
     fn collect_call_results(&mut self) {
         for (call, responder) in std::mem::take(&mut self.pending_calls) {
-            match self.laboratory.call_result(&call) {
+            match self.live.call_result(&call) {
                 Some(result) => self.answers.push(CallAnswer {
                     responder,
                     write: call.write_position(),
@@ -740,17 +738,17 @@ impl Actor {
         }
     }
 
-    /// If the laboratory has changed its clock, maps wall time to virtual time anew, restarts the
+    /// If the session has changed its clock, maps wall time to virtual time anew, restarts the
     /// measurement of the speed, and starts or ends the countdown.
     fn apply_clock_change(&mut self) {
-        if let Some((time, speed)) = self.laboratory.take_clock_change() {
+        if let Some((time, speed)) = self.live.take_clock_change() {
             self.is_behind = false;
             self.actual_speed = None;
             self.speed_measured_from = ClockReading {
                 wall: wall_now(),
                 time,
             };
-            let is_counting_down = self.laboratory.is_counting_down();
+            let is_counting_down = self.live.is_counting_down();
             self.countdown_due = is_counting_down.then(|| wall_now() + COUNTDOWN_STEP);
             self.clock = VirtualClock {
                 wall: wall_now(),
@@ -765,7 +763,7 @@ impl Actor {
         let start = self.speed_measured_from;
         let now = ClockReading {
             wall: wall_now(),
-            time: self.laboratory.timeline().position().time,
+            time: self.live.timeline().position().time,
         };
         let elapsed = now.wall - start.wall;
         if !self.is_behind {
@@ -789,8 +787,8 @@ impl Actor {
 
     /// Returns the time at which there is work to do, or `None` to sleep until the next request.
     fn wake_at(&self) -> Option<Instant> {
-        let is_diagnosing = self.publish_due.is_none() && self.laboratory.is_diagnosing();
-        let is_fast_forwarding = self.laboratory.fast_forward_to().is_some();
+        let is_diagnosing = self.publish_due.is_none() && self.live.is_diagnosing();
+        let is_fast_forwarding = self.live.fast_forward_to().is_some();
         if is_fast_forwarding || self.is_behind || is_diagnosing || self.has_clock_advancing_call()
         {
             return Some(wall_now());
@@ -798,8 +796,8 @@ impl Actor {
 
         // During a burst of calls this runs for each call, so it uses the cheaper query.
         let next = match self.publish_due {
-            Some(_) => self.laboratory.next_at(),
-            None => self.laboratory.next_visible_at(),
+            Some(_) => self.live.next_at(),
+            None => self.live.next_visible_at(),
         };
         let mut earliest = self.woke_at + MIN_SLEEP;
         // Only a waiting caller needs an event sooner than the next frame does.
@@ -820,7 +818,7 @@ impl Actor {
         let end = wall_now() + SLICE_TIME;
         let mut more = true;
         for _ in 0..CHUNKS_PER_SLICE {
-            more = self.laboratory.advance(until, STEPS_PER_CHUNK);
+            more = self.live.advance(until, STEPS_PER_CHUNK);
             if !more || wall_now() > end {
                 break;
             }
@@ -830,7 +828,7 @@ impl Actor {
     }
 
     fn fast_forward(&mut self) {
-        if let Some(time) = self.laboratory.fast_forward_to() {
+        if let Some(time) = self.live.fast_forward_to() {
             self.advance(time);
         }
     }
@@ -839,7 +837,7 @@ impl Actor {
     fn count_down(&mut self) {
         while let Some(due) = self.countdown_due.filter(|due| *due <= wall_now()) {
             self.countdown_due = Some(due + COUNTDOWN_STEP);
-            self.laboratory.count_down();
+            self.live.count_down();
             self.apply_clock_change();
         }
     }
@@ -848,7 +846,7 @@ impl Actor {
     fn catch_up(&mut self) {
         self.count_down();
         self.fast_forward();
-        if self.laboratory.is_running() {
+        if self.live.is_running() {
             let passed = self.clock.speed.virtual_span(wall_now() - self.clock.wall);
             self.is_behind = self.advance(self.clock.time + passed);
         }
@@ -860,7 +858,7 @@ impl Actor {
     fn catch_up_fully(&mut self) {
         let deadline = wall_now() + MAX_CATCH_UP_TIME;
         // During a burst the actor has not slept, and the check would take longer than the answer.
-        let was_idle = self.publish_due.is_none() && self.laboratory.is_settled();
+        let was_idle = self.publish_due.is_none() && self.live.is_settled();
         self.catch_up();
         while was_idle && self.is_behind && wall_now() < deadline {
             self.catch_up();

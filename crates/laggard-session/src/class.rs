@@ -10,4 +10,3 @@ pub mod speaker_notes;
 mod told_fate;
 
 pub use home::PhonePlace;
-pub use told_fate::WriteFate;

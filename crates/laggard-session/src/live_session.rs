@@ -1,4 +1,4 @@
-//! The laboratory holds a run and its script, and handles all requests. It has no clock, task or
+//! The session holds a run and its script, and handles all requests. It has no clock, task or
 //! thread. Its driver tells it how far time has advanced.
 //!
 //! ```text
@@ -46,34 +46,31 @@ use std::sync::Arc;
 pub(crate) use clock::COUNTDOWN_STEP;
 pub(crate) use external_calls::PendingCall;
 pub use external_calls::{CallerKind, ExternalCall, PausedClockPolicy};
+use laggard_explain::{EventLine, is_quiescent};
 use laggard_run::{CommandSource, Timeline, script::StepResult};
 use laggard_sim::{Seed, SimTime, action::Command, scenario::Scenario};
+use laggard_view::{
+    ClockState, CompareWith, ComparisonRun, Speed, end_of_recent_drops, events_since,
+    sentences::StatusMessage,
+};
 pub use lesson::long_wait;
 pub(crate) use state::ScriptProgress;
-pub use state::{AutoPause, Laboratory, LaboratoryOptions};
-use state::{OldRun, ScriptAdvance};
+pub use state::{AutoPause, LiveSession, SessionOptions};
 
-use crate::{
-    comparison::{CompareWith, ComparisonRun},
-    laboratory::request::LaboratoryRequest,
-    saved::check_texts,
-    sentences::StatusMessage,
-    snapshot::{ClockState, end_of_recent_drops, events::events_since},
-    speed::Speed,
-};
-use laggard_explain::{EventLine, is_quiescent};
+use crate::{live_session::request::SessionRequest, saved::check_texts};
+use state::{OldRun, ScriptAdvance};
 
 /// The result of a request: an optional message for the user, or the reason why the request failed.
 pub type RequestResult = Result<Option<StatusMessage>, StatusMessage>;
 
-impl Laboratory {
+impl LiveSession {
     /// Performs a request at the current instant. If the request needs virtual time to finish,
     /// [`Self::run_to_completion`] lets that time pass.
     ///
     /// # Errors
     ///
     /// Returns the message that says why the request was refused.
-    pub fn handle(&mut self, request: LaboratoryRequest) -> RequestResult {
+    pub fn handle(&mut self, request: SessionRequest) -> RequestResult {
         let last_notification = self.notification.number;
         // The result of the replay will replace the run, so a change must wait for it.
         if self.replay.is_some() && request.changes_the_run() {
@@ -238,8 +235,8 @@ impl Laboratory {
         }
     }
 
-    fn execute(&mut self, request: LaboratoryRequest) {
-        use LaboratoryRequest as Request;
+    fn execute(&mut self, request: SessionRequest) {
+        use SessionRequest as Request;
         if let Some(refusal) = self.refusal_at_halt(&request) {
             return self.notify(refusal);
         }
@@ -306,7 +303,7 @@ impl Laboratory {
     }
 
     fn load_and_play(&mut self, scenario: Arc<Scenario>, seed: Seed, old_run: OldRun) {
-        let options = LaboratoryOptions {
+        let options = SessionOptions {
             seed,
             auto_pause: self.stops.auto_pause,
             clock: ClockState::Running,

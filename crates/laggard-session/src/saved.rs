@@ -9,8 +9,9 @@
 //! encoder therefore parses its own output and compares these three. It refuses a session that
 //! would not replay identically.
 
-use laggard_preset::ScriptEncoder;
+use laggard_explain::story_check::stamp_of_session;
 use laggard_preset::{
+    ScriptEncoder, base_preset,
     document::is_forbidden,
     file::{StepConfig, to_inline_yaml},
 };
@@ -24,12 +25,9 @@ use laggard_sim::{
         limits::{MAX_KEY_LENGTH, MAX_STEPS, MAX_VALUE_LENGTH},
     },
 };
+use laggard_view::commands_so_far;
+use laggard_view::sentences::CallError;
 use thiserror::Error;
-
-use crate::{sentences::CallError, story_check::stamp_of_session};
-
-/// Top-level settings of a preset that a saved session replaces.
-const REPLACED: [&str; 6] = ["script", "expect", "seed", "keys", "play", "saved"];
 
 const INDENT: &str = "  ";
 const END_NOTE: &str = "the session was saved here";
@@ -118,14 +116,6 @@ pub fn encode_session(run: &Timeline) -> Result<String, EncodeSessionError> {
     Ok(text)
 }
 
-/// Returns the commands before the playhead, unless the first of them are no longer kept.
-pub(crate) fn commands_so_far(run: &Timeline) -> Result<&[LoggedCommand], CannotTravel> {
-    match run.pruned() {
-        Some(pruned) => Err(pruned),
-        None => Ok(&run.log()[..run.applied_commands()]),
-    }
-}
-
 /// Returns the line that marks the end of a saved session.
 fn last_line(end: RunPosition) -> String {
     step_line(
@@ -153,26 +143,6 @@ pub fn is_complete(session: &str) -> bool {
             .lines()
             .next_back()
             .is_some_and(|line| line.contains(END_NOTE))
-}
-
-/// Returns the part of a preset that a saved session keeps, which is everything but `script`,
-/// `expect`, `seed`, `keys`, `play` and `saved`.
-pub fn base_preset(text: &str) -> String {
-    let mut is_replaced = false;
-    let is_kept = |line: &&str| {
-        // Only a top-level key begins a new setting. Indented lines, comments, list items, blank
-        // lines and closing brackets belong to the setting before them.
-        if !line.starts_with([' ', '\t', '#', '-', '\n', '\r', ']', '}']) {
-            let key = line.split(':').next().unwrap_or_default().trim_end();
-            is_replaced = REPLACED.contains(&key);
-        }
-        !is_replaced
-    };
-    text.split_inclusive('\n')
-        .filter(is_kept)
-        .collect::<String>()
-        .trim_end()
-        .to_owned()
 }
 
 /// Fails unless `text` parses to the same scenario, seed and commands.

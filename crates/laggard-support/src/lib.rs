@@ -18,8 +18,12 @@ pub mod io;
 #[cfg(not(target_family = "wasm"))]
 pub mod log_file;
 mod platform;
+mod platform_kind;
+pub mod shell;
 pub mod text;
+pub mod text_layout;
 pub mod threads;
 
 pub use distinct::distinct;
 pub use platform::{process_id, survive_file_size_limit};
+pub use platform_kind::Platform;

@@ -6,7 +6,7 @@
 
 use std::{env, path::Path};
 
-use crate::platform::Platform;
+use crate::platform_kind::Platform;
 
 /// A shell, as far as its rules for quoting differ from those of the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,8 +2,9 @@
 
 use std::borrow::Cow;
 
-use laggard_support::text::join;
 use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm, core::Word};
+
+use crate::text::join;
 
 /// Converts a count to a number of cells. No screen is wider than `u16::MAX`.
 pub fn cells(count: usize) -> u16 {

@@ -1,4 +1,4 @@
-//! The event loop of every full-screen program: the laboratory, the game and the speaker's notes.
+//! The event loop of every full-screen program: the session, the game and the speaker's notes.
 //!
 //! The loop draws frames, follows the terminal's size and background, obeys signals, and handles
 //! Ctrl-Z and Ctrl-L. An [`Application`] does the rest.

@@ -8,13 +8,6 @@
 //!
 //! [`svg`] and [`cast`] write the same frames to files. [`platform`] has everything that differs
 //! between Unix, Windows and the web page.
-//!
-//! ```
-//! use laggard_term::shell::shell_quote;
-//!
-//! let command = format!("laggard check {}", shell_quote("my preset.yaml"));
-//! assert!(command.ends_with(['\'', '"']));
-//! ```
 
 #![warn(missing_docs)]
 
@@ -24,10 +17,8 @@ pub mod event_loop;
 pub mod guard;
 pub mod input;
 pub mod output;
-pub mod paint;
 pub mod platform;
 pub mod queries;
 pub mod screen;
-pub mod shell;
 pub mod svg;
 pub mod theme;

@@ -4,7 +4,6 @@
 //! All three offer the same functions, so no other module needs to know the platform. `native` has
 //! what Unix and Windows share, and `not_unix` has what Windows and the web page share.
 
-mod kind;
 #[cfg(not(target_family = "wasm"))]
 mod native;
 #[cfg(not(unix))]
@@ -25,7 +24,6 @@ pub(crate) use here::{TerminalReader, set_mouse};
 pub use here::{has_exited, plain_output_reason};
 pub use host::{CLIPBOARD_OWNER, events, for_each_line, run_to_end, terminal_size};
 pub(crate) use host::{disable_raw_mode, enable_raw_mode, forward_input};
-pub use kind::Platform;
 #[cfg(not(target_family = "wasm"))]
 use native as host;
 #[cfg(not(unix))]

@@ -4,10 +4,11 @@
 //! terminal's. The answers may come in any order, because GNU screen 4.9.0 gives one itself and
 //! passes the other query on.
 
+use laggard_support::Platform;
+
 use crate::{
     input::{BACKGROUND_QUERY, InputEvent, InputStream, WIDTH_QUERY},
     output::TerminalOutput,
-    platform::Platform,
     theme::{Theme, is_simple_console},
 };
 

@@ -46,6 +46,7 @@
 mod cluster;
 pub mod generate;
 mod limits;
+mod printed;
 pub mod programs;
 mod random_preset;
 mod scenarios;
@@ -60,6 +61,7 @@ pub use laggard_testkit_core::{
 pub use limits::{
     UnlessHalted, WORK_OF_CASE, give_up, limit_work_of_case, proptest_config, rng, sample, seeds,
 };
+pub use printed::printed_changes;
 pub use random_preset::{
     condition_settings, random_preset, random_preset_with_any_steps, step_settings,
 };

@@ -45,7 +45,8 @@ pub enum CompareWith {
 
 /// The reason why a comparison cannot start.
 #[derive(Debug, Error)]
-pub(crate) enum ComparisonError {
+#[expect(missing_docs, reason = "the message of each variant describes it")]
+pub enum ComparisonError {
     #[error("the other run cannot begin: {0}")]
     BeginningForgotten(CannotTravel),
     #[error("there is no such branch")]
@@ -64,7 +65,7 @@ struct FollowedState {
 
 /// The other run of a comparison.
 #[derive(Debug)]
-pub(crate) struct ComparisonRun {
+pub struct ComparisonRun {
     replay: CommandReplay,
     with: CompareWith,
     /// The end of the other run when the comparison began.
@@ -75,7 +76,7 @@ pub(crate) struct ComparisonRun {
     /// position, the runs have no common past.
     beginning: RunPosition,
     /// True while the other run is catching up with the playhead. The main run waits meanwhile.
-    pub(crate) lags: bool,
+    pub lags: bool,
     followed: Option<FollowedState>,
     cache: SnapshotCache,
     differences: DifferenceWatch,
@@ -93,7 +94,7 @@ fn refusal_text(repeated: &RepeatedCommand) -> Option<String> {
 
 impl ComparisonRun {
     /// Starts the run that `with` describes.
-    pub(crate) fn new(
+    pub fn new(
         main_run: &Timeline,
         scenario: &Arc<Scenario>,
         with: CompareWith,
@@ -131,7 +132,7 @@ impl ComparisonRun {
 
     /// Returns the change in which the other run differs, or `None` for a branch.
     #[cfg(not(target_family = "wasm"))]
-    pub(crate) fn difference(&self) -> Option<CompareWith> {
+    pub fn difference(&self) -> Option<CompareWith> {
         match self.with {
             CompareWith::Branch(_) => None,
             CompareWith::Change(_) => Some(self.with.clone()),
@@ -139,18 +140,18 @@ impl ComparisonRun {
     }
 
     /// Returns true if the main run has pruned the common past.
-    pub(crate) fn is_over(&self, main_run: &Timeline) -> bool {
+    pub fn is_over(&self, main_run: &Timeline) -> bool {
         self.beginning != main_run.beginning()
     }
 
     /// Returns true if a flood has halted the other run, so that it cannot keep the main run's time.
-    pub(crate) fn is_flooded(&self) -> bool {
+    pub fn is_flooded(&self) -> bool {
         self.replay.run.halt() == Some(Halt::Flooded)
     }
 
     /// Returns the time of the other run's next event, or `None` if no event will change what is
     /// shown.
-    pub(crate) fn wakes_at(&self) -> Option<SimTime> {
+    pub fn wakes_at(&self) -> Option<SimTime> {
         let run = &self.replay.run;
         let is_idle = !run.is_in_past() && is_quiescent(run) && !self.cache.rest.will_change(run);
         let next_event = if is_idle { None } else { run.next_at() };
@@ -161,13 +162,13 @@ impl ComparisonRun {
     }
 
     /// Returns true if the other run has repeated every command so far, and meets `condition`.
-    pub(crate) fn meets(&self, condition: &Condition) -> bool {
+    pub fn meets(&self, condition: &Condition) -> bool {
         self.waits_until.is_none() && self.replay.run.meets(condition)
     }
 
     /// Explains why the other run cannot meet `condition` without a command. Returns `None` if it
     /// may.
-    pub(crate) fn why_never(&self, condition: &Condition) -> Option<StatusMessage> {
+    pub fn why_never(&self, condition: &Condition) -> Option<StatusMessage> {
         if self.waits_until.is_some() {
             return None;
         }
@@ -176,7 +177,7 @@ impl ComparisonRun {
 
     /// Moves the other run towards the main run's playhead by at most `steps` steps. Returns true
     /// once it has arrived.
-    pub(crate) fn follow(&mut self, main_run: &Timeline, mut steps: usize) -> bool {
+    pub fn follow(&mut self, main_run: &Timeline, mut steps: usize) -> bool {
         let main_state = FollowedState {
             position: main_run.position(),
             generation: main_run.generation(),
@@ -213,7 +214,7 @@ impl ComparisonRun {
 
     /// Returns the other run and the name of its change. It first gets the commands of `main_run` that
     /// still wait for an answer there.
-    pub(crate) fn into_run(mut self, main_run: &Timeline) -> (Timeline, String) {
+    pub fn into_run(mut self, main_run: &Timeline) -> (Timeline, String) {
         let name = match &self.with {
             CompareWith::Branch(_) => "the other branch".to_owned(),
             CompareWith::Change(change) => change.description.clone(),
@@ -228,12 +229,12 @@ impl ComparisonRun {
 
     /// Compares the answers since the last call. Returns a sentence if a client has just received a
     /// different answer in the two runs for the first time.
-    pub(crate) fn take_new_difference(&mut self, main_run: &Timeline) -> Option<String> {
+    pub fn take_new_difference(&mut self, main_run: &Timeline) -> Option<String> {
         self.differences.check(main_run, &self.replay.run)
     }
 
     /// Returns how far the other run has come towards the playhead, in percent.
-    pub(crate) fn progress(&self, main_run: &Timeline) -> u64 {
+    pub fn progress(&self, main_run: &Timeline) -> u64 {
         let other_nanos = self.replay.run.position().time.as_nanos();
         let main_nanos = main_run.position().time.as_nanos();
         (u128::from(other_nanos) * 100 / u128::from(main_nanos.max(1)))
@@ -241,12 +242,8 @@ impl ComparisonRun {
             .unwrap_or(100)
     }
 
-    pub(crate) fn snapshot(
-        &mut self,
-        main_run: &Timeline,
-        focus: KeyId,
-        clock: ClockState,
-    ) -> Comparison {
+    /// Returns the other run as it is now, with the key that has the name of the main run's `focus`.
+    pub fn snapshot(&mut self, main_run: &Timeline, focus: KeyId, clock: ClockState) -> Comparison {
         let refused = self
             .replay
             .repeated

@@ -58,7 +58,7 @@ pub(crate) struct FutureArrival {
 
 /// The near future of a run.
 #[derive(Debug, Default)]
-pub(crate) struct Forecast {
+pub struct Forecast {
     /// False if no copy of the run has gone ahead, so that an empty list proves nothing.
     pub(crate) is_made: bool,
     /// The time at which the awaited event happens.
@@ -165,7 +165,7 @@ struct ForecastInputs {
 
 /// Keeps a forecast for as long as it holds.
 #[derive(Debug, Default)]
-pub(crate) struct Forecaster {
+pub struct Forecaster {
     inputs: Option<ForecastInputs>,
     made_at: RunPosition,
     forecast: Arc<Forecast>,
@@ -175,7 +175,7 @@ impl Forecaster {
     /// Returns the forecast for the playhead, and recomputes it after a command, a new wait or a
     /// rewind. It is empty under a workload, and after the command of a program, because the next
     /// command is then due at any moment.
-    pub(crate) fn at(&mut self, timeline: &Timeline, awaited: Option<&RunTarget>) -> Arc<Forecast> {
+    pub fn at(&mut self, timeline: &Timeline, awaited: Option<&RunTarget>) -> Arc<Forecast> {
         // A search for an anomaly must not tell in advance whether there is one.
         let awaited = awaited.filter(|target| {
             matches!(

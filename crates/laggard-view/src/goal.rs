@@ -61,7 +61,8 @@ pub enum GoalProgress {
 }
 
 impl GoalAttempt {
-    pub(crate) fn new(goal: Arc<Goal>) -> Self {
+    /// Begins an attempt.
+    pub fn new(goal: Arc<Goal>) -> Self {
         Self {
             goal,
             commands_given: 0,
@@ -92,7 +93,7 @@ impl GoalAttempt {
 
     /// Records the success and returns true if the last step has reached the goal for the first
     /// time.
-    pub(crate) fn record_if_reached(&mut self, timeline: &Timeline) -> bool {
+    pub fn record_if_reached(&mut self, timeline: &Timeline) -> bool {
         let is_reached = self.reached.is_none() && timeline.meets(&self.goal.reached);
         if is_reached {
             self.reached = Some(Success {
@@ -105,7 +106,7 @@ impl GoalAttempt {
 
     /// Brings the attempt up to date with the playhead, and returns a copy. After an undo of the last
     /// command, the goal is no longer reached.
-    pub(crate) fn update_to_playhead(&mut self, timeline: &Timeline) -> Self {
+    pub fn update_to_playhead(&mut self, timeline: &Timeline) -> Self {
         let here = timeline.position();
         let given = actions_used(timeline);
         let generation = timeline.generation();

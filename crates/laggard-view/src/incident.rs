@@ -231,7 +231,7 @@ fn incident_of_write<'a>(
 }
 
 /// Returns what is wrong with a read. Of several anomalies, that with the most operations is chosen.
-pub(crate) fn incident_of_read(timeline: &Timeline, read: &RunOperation) -> Option<Incident> {
+pub fn incident_of_read(timeline: &Timeline, read: &RunOperation) -> Option<Incident> {
     let step = read.returned?.position.step;
     let write_missed_under = |guarantee| {
         let mut in_step = timeline.ledger().anomalies().in_step(step);

@@ -1,4 +1,4 @@
-//! Snapshots of a timeline without a laboratory, for exported images and handouts.
+//! Snapshots of a timeline without a session, for exported images and handouts.
 
 use laggard_run::{Timeline, script::LessonPrompt};
 use laggard_sim::{KeyId, scenario::PresetChange};

@@ -33,8 +33,7 @@ pub use promotion::promotion_text;
 pub use refusals::Refusal;
 pub use reload::ReloadProblem;
 pub use requests::CallError;
-pub(crate) use status::ANOMALY_SEARCH_LIMIT;
-pub use status::{RUNS_DIFFER, StatusMessage};
+pub use status::{ANOMALY_SEARCH_LIMIT, RUNS_DIFFER, StatusMessage};
 
 #[cfg(test)]
 mod tests;

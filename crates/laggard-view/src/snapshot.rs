@@ -1,4 +1,4 @@
-//! A snapshot is a copy of the run at one instant, together with the state of the laboratory.
+//! A snapshot is a copy of the run at one instant, together with the state of the session.
 //! [`Snapshot`] explains the design.
 //!
 //! Each of the modules `focus`, `playhead`, `recent`, `findings`, `clock`, `script`, `diagnosis`
@@ -36,7 +36,7 @@ mod relevance;
 pub(crate) mod repairs;
 pub(crate) mod replicas;
 pub(crate) mod replies;
-mod rest;
+pub(crate) mod rest;
 mod script;
 pub(crate) mod servers;
 mod session;
@@ -49,6 +49,7 @@ pub(crate) mod suggested_values;
 pub(crate) mod traffic;
 pub(crate) mod verdict;
 pub(crate) mod wait;
+pub(crate) mod write_fate;
 pub(crate) mod writes;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -57,7 +58,7 @@ use laggard_explain::{ShownProblem, diagnosis::DiagnosisSubject};
 use laggard_preset::settings;
 use laggard_run::{
     CannotTravel, LoggedCommand, Timeline,
-    check::{ForecastResult, run_history::RunHistory},
+    check::{ConsistencyChecker, ForecastResult, run_history::RunHistory},
 };
 use laggard_sim::{
     ClientId, ClusterView, Flood, KeyId, LazyValue, NodeId, RunPosition, Seed, SimTime,
@@ -69,6 +70,7 @@ use laggard_sim::{
 use self::{
     arrivals::Arrival,
     cache::{AnswerCache, SnapshotCache},
+    findings::verdicts_on_demand,
     freshness::ReplicaFreshness,
     gossip_scaling::ClusterRounds,
     highlight::{Highlights, Memo},
@@ -81,22 +83,21 @@ pub use self::{
     findings::FindingsView,
     focus::{ConvergenceStatus, FocusView},
     playhead::{Playhead, PlayheadCount, PlayheadView},
-    recent::{DroppedMessage, RecentView},
+    recent::{DroppedMessage, RecentView, end_of_recent_drops},
     script::{ClaimResult, ScriptView, StageEnding},
     session::{RestartsView, SessionView},
 };
-pub(crate) use self::{findings::verdicts_on_demand, recent::end_of_recent_drops};
 use crate::{chart::KeyChart, forecast::Forecast, replayer::Detail};
 
 /// The maximum number of steps that are replayed for the chart of one exported image.
 const MAX_REPLAYED_STEPS: u64 = 100_000;
 
-/// The state of a laboratory at one instant.
+/// The state of a session at one instant.
 ///
 /// # Design
 ///
 /// The screen, the server and the exports read a run while it goes on. If they locked the
-/// laboratory, a slow reader would hold up the clock, and two readings could belong to different
+/// session, a slow reader would hold up the clock, and two readings could belong to different
 /// instants. So they get a snapshot, which owns a copy of the run and is not affected by later
 /// steps. The copy shares the keyframes and most of the facts with the original. While the clock
 /// runs, each snapshot costs a clone of the simulation and its ledger.
@@ -107,8 +108,8 @@ const MAX_REPLAYED_STEPS: u64 = 100_000;
 /// state of the consistency checker. They cover what the run may forget, so they do not depend on
 /// whether a reader has looked at the earlier snapshots.
 ///
-/// The fields up to `findings` describe the run, and those from `clock` on describe the laboratory.
-/// A snapshot that is taken without a laboratory, such as that of an exported picture, has a
+/// The fields up to `findings` describe the run, and those from `clock` on describe the session.
+/// A snapshot that is taken without a session, such as that of an exported picture, has a
 /// stopped clock and no diagnosis.
 ///
 /// While the script asks a question, the methods leave out what would answer it: the verdicts, the
@@ -116,7 +117,7 @@ const MAX_REPLAYED_STEPS: u64 = 100_000;
 ///
 /// # Limits
 ///
-/// - It cannot change the run. Send a [`LaboratoryRequest`](crate::LaboratoryRequest) instead, and
+/// - It cannot change the run. Send a request to the session instead, and
 ///   read a later snapshot.
 /// - Its answers are about one key. [`Self::with_focus`] returns the same instant for another key,
 ///   and computes the answers in [`Self::focus`] again.
@@ -124,7 +125,7 @@ const MAX_REPLAYED_STEPS: u64 = 100_000;
 /// - Its ids belong to its own run. The other run of a comparison may number its keys differently,
 ///   so use [`Self::counterpart_of_key`].
 /// - Successive snapshots share one cache for charts and forecasts, behind a lock. One reader can
-///   therefore wait for another, but the laboratory never does.
+///   therefore wait for another, but the session never does.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
     /// See [`Self::run`].
@@ -163,6 +164,23 @@ pub struct Snapshot {
     pub(crate) answers: Arc<Mutex<AnswerCache>>,
     /// See [`Self::highlights`].
     pub(crate) highlights: Memo<Highlights>,
+}
+
+/// What a session adds to the snapshot of its run. Each field becomes the snapshot's field of the same
+/// name, unless it says otherwise.
+#[derive(Debug)]
+#[expect(missing_docs, reason = "`Snapshot` describes these fields")]
+pub struct SessionParts {
+    /// See [`FocusView::changes`].
+    pub focus_changes: u64,
+    /// The checker that has followed the run. It gives the verdicts.
+    pub checker: ConsistencyChecker,
+    pub clock: ClockView,
+    pub script: ScriptView,
+    pub diagnosis: DiagnosisView,
+    pub session: SessionView,
+    pub comparison: Option<Arc<Comparison>>,
+    pub forecast: Arc<Forecast>,
 }
 
 /// A second run at the same instant as the main run.
@@ -227,7 +245,7 @@ impl Snapshot {
 
     /// Returns a snapshot with everything that follows from the timeline alone. The other fields
     /// are as if the clock were stopped and no request had been made.
-    pub(crate) fn of(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Self {
+    pub fn of(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Self {
         let run = cache.copy_of(timeline);
         let focus = known_key(&run, focus);
         Self {
@@ -248,6 +266,28 @@ impl Snapshot {
             answers: Arc::clone(&cache.answers),
             highlights: Memo::default(),
             run,
+        }
+    }
+
+    /// Completes a snapshot that describes only the run.
+    #[must_use]
+    pub fn with_session(self, parts: SessionParts) -> Self {
+        Self {
+            focus: FocusView {
+                changes: parts.focus_changes,
+                ..self.focus
+            },
+            findings: FindingsView {
+                verdicts: verdicts_on_demand(&self.run, parts.checker),
+                ..self.findings
+            },
+            clock: parts.clock,
+            script: parts.script,
+            diagnosis: parts.diagnosis,
+            session: parts.session,
+            comparison: parts.comparison,
+            forecast: parts.forecast,
+            ..self
         }
     }
 
@@ -455,7 +495,7 @@ impl Snapshot {
     ///
     /// Fails if the run has pruned its beginning.
     pub fn commands_so_far(&self) -> Result<&[LoggedCommand], CannotTravel> {
-        crate::saved::commands_so_far(&self.run)
+        commands_so_far(&self.run)
     }
 
     /// Returns how a replica's value of the focused key compares with the acknowledged writes.
@@ -540,6 +580,18 @@ impl Snapshot {
     }
 }
 
+/// Returns the commands before the playhead.
+///
+/// # Errors
+///
+/// Fails if the run has pruned its beginning.
+pub fn commands_so_far(run: &Timeline) -> Result<&[LoggedCommand], CannotTravel> {
+    match run.pruned() {
+        Some(pruned) => Err(pruned),
+        None => Ok(&run.log()[..run.applied_commands()]),
+    }
+}
+
 /// Returns `key`, or the preset's own key if the run has no such key at its playhead.
 fn known_key(run: &Timeline, key: KeyId) -> KeyId {
     if key.index() < run.simulation().keys().len() {
@@ -550,7 +602,7 @@ fn known_key(run: &Timeline, key: KeyId) -> KeyId {
 }
 
 /// Finds a key of the run `from` in the run `to`, which may lack it or number its keys differently.
-pub(crate) fn counterpart_of_key(key: KeyId, from: &Timeline, to: &Timeline) -> Option<KeyId> {
+pub fn counterpart_of_key(key: KeyId, from: &Timeline, to: &Timeline) -> Option<KeyId> {
     let name = from.simulation().keys().get(key.index())?;
     let mut names = to.simulation().keys().iter();
     names.position(|other| other == name).map(KeyId::at)

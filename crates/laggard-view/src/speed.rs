@@ -45,7 +45,7 @@ impl Speed {
     }
 
     /// Returns the wall time in which `span` passes, rounded up.
-    pub(crate) fn wall_duration(self, span: SimDuration) -> Duration {
+    pub fn wall_duration(self, span: SimDuration) -> Duration {
         let (virtual_part, wall_part) = self.parts();
         let nanos = (u128::from(span.as_nanos()) * u128::from(wall_part))
             .div_ceil(u128::from(virtual_part));

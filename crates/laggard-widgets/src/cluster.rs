@@ -40,6 +40,7 @@ mod letters;
 pub mod logs;
 mod marks;
 mod network;
+mod overflow_row;
 mod placement;
 mod printed;
 mod quorum;
@@ -53,16 +54,15 @@ mod stack;
 mod story_row;
 mod strip;
 mod transfer;
-mod untold_row;
 mod value_groups;
 mod verdict;
 mod zones;
 
 pub(crate) use key_view::colour_of;
 pub(crate) use labels::ValueLabels;
-use laggard_live::Snapshot;
 use laggard_sim::{KeyId, MessageId, NodeId};
 use laggard_term::theme::Styles;
+use laggard_view::Snapshot;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -78,11 +78,11 @@ use chips::MessageNote;
 pub(crate) use clients::waiting_time;
 pub use large_text::LargeText;
 pub use network::layout::{Layer, NetworkLayout};
+pub use overflow_row::OverflowRow;
 use scene::{Scene, SceneOptions, is_grid};
 pub use slide::Slide;
 pub use story_row::StoryRow;
 use transfer::Transfer;
-pub use untold_row::UntoldRow;
 
 /// The minimum height at which the picture gives a row to the progress of a copy.
 const MIN_HEIGHT_WITH_PROGRESS: u16 = 5;

@@ -13,7 +13,7 @@
 //! ```
 //!
 //! That is the full form. The screen opens in the brief form, which tells the story in words.
-//! [`DiagramPicture`] draws any [`Diagram`], and [`Timeline`] gives it that of a run.
+//! [`DiagramPicture`] draws any [`Diagram`], and [`TimelineState`] gives it that of a run.
 
 mod arrows;
 mod brief;
@@ -37,22 +37,19 @@ use brief::BriefForm;
 pub use brief::BriefLayout;
 use canvas::Canvas;
 use columns::Columns;
-pub use figure::{Figure, FigureRoom, TooNarrow, trimmed};
+pub use figure::{DiagramFigure, FigureRoom, TooNarrow, trimmed};
 use laggard_explain::sentences::short_duration;
-use laggard_live::diagram::{Actor, Arrow, CausalPast, Diagram, Lifeline, RunDiagram, Sign};
 use laggard_sim::SimTime;
-use laggard_support::text::join;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::join, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::diagram::{Actor, Arrow, CausalPast, Diagram, Lifeline, RunDiagram, Sign};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
     text::{Line, Span},
     widgets::Widget,
 };
-pub use timeline::{Choices, DiagramRoom, Form, Timeline};
+pub use timeline::{Choices, DiagramRoom, Form, TimelineState};
 use unicode_width::UnicodeWidthStr;
 use window::{Slot, Window};
 use words::{MAX_VALUE_WIDTH, Words};

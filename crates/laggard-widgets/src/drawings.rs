@@ -8,16 +8,16 @@ mod operations;
 mod rounds;
 mod vectors;
 
-use laggard_live::{Highlight, Snapshot};
 use laggard_sim::{
     data::{Value, Version},
     scenario::Drawing,
 };
-use laggard_support::text::{clip, join};
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::{clip, join},
+    text_layout::cells,
 };
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Highlight, Snapshot};
 pub use operations::{latest_operations, operation_bars, operation_sentences};
 use ratatui::{
     buffer::Buffer,

@@ -1,9 +1,9 @@
-//! What a picture has had room for. The screen names the other [highlights](laggard_live::Highlights)
+//! What a picture has had room for. The screen names the other [highlights](laggard_view::Highlights)
 //! in a row of text.
 
 use std::fmt::Display;
 
-use laggard_live::Highlight;
+use laggard_view::Highlight;
 use ratatui::{layout::Rect, text::Line};
 
 /// The report of a picture on what it has drawn.

@@ -1,8 +1,10 @@
 //! Breaks styled text into lines. Unlike `Paragraph`, it gives the number of lines before
 //! they are drawn, and it never breaks a chip.
 
-use laggard_support::text::{clip, join};
-use laggard_term::paint::{cells, unbroken_words};
+use laggard_support::{
+    text::{clip, join},
+    text_layout::{cells, unbroken_words},
+};
 use ratatui::text::{Line, Span, Text};
 use textwrap::{
     core::{Fragment, Word, break_words},
@@ -137,7 +139,7 @@ mod tests {
             Text::from(flow(&[Span::raw(text)], 10)).to_string(),
             lines.join("\n")
         );
-        assert_eq!(laggard_term::paint::wrap(text, 10), lines);
+        assert_eq!(laggard_support::text_layout::wrap(text, 10), lines);
     }
 
     #[test]

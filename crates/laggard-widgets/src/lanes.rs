@@ -12,13 +12,13 @@ pub mod history;
 pub(crate) mod lane;
 pub(crate) mod verdict;
 
-use laggard_live::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_term::theme::Styles;
+use laggard_view::Snapshot;
 use ratatui::text::Line;
 
 use bar::{Bar, Form};
-use verdict::Verdict;
+use verdict::LaneVerdict;
 
 /// Returns the bar of one of the `shown` operations with its verdict, without any axis of time. It
 /// is abbreviated if it would be wider than `width`.
@@ -29,7 +29,7 @@ pub fn single_bar(
     width: usize,
     styles: Styles<'_>,
 ) -> Line<'static> {
-    let verdict = Verdict::of(snapshot, operation);
+    let verdict = LaneVerdict::of(snapshot, operation);
     let [inline, flat] = [Form::Inline, Form::Flat].map(|form| {
         let mut bar = Bar::new(snapshot, operation, shown, form);
         bar.verdict.clone_from(&verdict);

@@ -1,4 +1,4 @@
-//! The pictures of laggard. Each widget draws a [`laggard_live::Snapshot`] into a ratatui buffer. It
+//! The pictures of laggard. Each widget draws a [`laggard_view::Snapshot`] into a ratatui buffer. It
 //! knows no keys and no state of the screen, and it gives no verdict of its own.
 //!
 //! | picture | widget |
@@ -10,7 +10,7 @@
 //! | the Metrics tab | [`metrics::Metrics`] |
 //! | what a lesson asks for with `show` | [`drawings::ScriptDrawing`] |
 //!
-//! Each picture reports what it has [drawn](drawn::Drawn), and [`cluster::UntoldRow`] names the rest.
+//! Each picture reports what it has [drawn](drawn::Drawn), and [`cluster::OverflowRow`] names the rest.
 //!
 //! The other modules have the labels and the layout helpers that these pictures share with the
 //! program's panels.

@@ -1,7 +1,7 @@
 //! The replicas that belong to the cluster, and words for those that join or leave.
 
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_sim::{NodeId, TransferKind, action::Membership};
+use laggard_view::{Snapshot, sentences::Refusal};
 
 /// Returns the replica that the screen shows with this number, which counts from 1.
 ///

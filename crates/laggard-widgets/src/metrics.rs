@@ -12,14 +12,11 @@ mod distribution;
 pub(crate) mod over_time;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Measurements, Snapshot};
 use laggard_run::check::{Divergence, Score, TimeToConsistency};
 use laggard_sim::{SimDuration, SimTime, percentile};
-use laggard_support::text::pluralize;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::pluralize, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Measurements, Snapshot};
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -1,9 +1,7 @@
 //! A QR code. It is dark on light in every theme, and has the quiet zone that cameras look for.
 
-use laggard_term::{
-    paint::cells,
-    theme::{ColourByDepth, Styles, Theme},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourByDepth, Styles, Theme};
 use qrcode::{Color, EcLevel, QrCode};
 use ratatui::{
     buffer::Buffer,

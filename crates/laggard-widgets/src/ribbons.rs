@@ -25,15 +25,12 @@ mod window;
 use std::ops::Range;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{
+use laggard_sim::{NodeId, SharedSort, net::PartitionShape};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{
     Highlight, Snapshot,
     chart::{Cut, Holding, KeyChart},
-};
-use laggard_sim::{NodeId, SharedSort, net::PartitionShape};
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
 };
 use ratatui::{
     buffer::Buffer,
@@ -45,15 +42,13 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::drawn::Drawn;
-use crate::spacing::TabHeights;
-use crate::{clipping::clip_replica, cluster::cache_title};
+use crate::{clipping::clip_replica, cluster::cache_title, drawn::Drawn, spacing::TabHeights};
 use commands::Named;
 use grid::{Content, Grid};
 use rows::{Lane, Rows};
 pub use scene::RibbonsLayout;
 use scene::Scene;
-pub use time_row::{TimeRow, TimeRowLayout};
+pub use time_row::{TimeRow, TimeRowLayout, TimeRowPlace};
 
 const MIN_AXIS_WIDTH: u16 = 12;
 const MIN_NAMES_WIDTH: u16 = 5;

@@ -1,12 +1,12 @@
 //! Round numbers for the axes of charts.
 
-use laggard_live::Snapshot;
+use laggard_view::Snapshot;
 
 pub(crate) const MILLISECOND: u64 = 1_000_000;
 pub(crate) const SECOND: u64 = 1_000 * MILLISECOND;
 pub(crate) const MINUTE: u64 = 60 * SECOND;
 
-/// Returns the label of [`ClockView::shown_time`](laggard_live::ClockView::shown_time) on an axis.
+/// Returns the label of [`ClockView::shown_time`](laggard_view::ClockView::shown_time) on an axis.
 pub(crate) fn end_label(snapshot: &Snapshot) -> &'static str {
     if snapshot.clock.is_idle {
         "idle"

@@ -1,9 +1,8 @@
 //! The arguments that every screen has: colours, glyphs and the mouse.
 
 use clap::ValueEnum;
+use laggard_screen::tui::state::Toggle;
 use laggard_term::theme::{ColourDepth, GlyphChoice, ThemeKind};
-
-use crate::tui::state::Toggle;
 
 /// What a screen looks like.
 #[derive(Debug, clap::Args)]

@@ -1,9 +1,8 @@
 //! The arguments of `laggard play`.
 
-use crate::{
-    cli::args::{AppearanceArgs, ServerArgs},
-    tui::state::Motion,
-};
+use laggard_screen::tui::state::Motion;
+
+use crate::cli::args::{AppearanceArgs, ServerArgs};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct PlayArgs {

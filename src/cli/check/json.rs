@@ -1,13 +1,11 @@
 //! The object that `laggard check --format json` prints.
 
 use laggard_preset::problem::DocumentError;
+use laggard_report::{CheckedPreset, FailedCheck};
 use laggard_run::Outcome;
 use serde::Serialize;
 
-use crate::cli::{
-    check_result::{CheckedPreset, FailedCheck},
-    error::CliError,
-};
+use crate::cli::error::CliError;
 
 #[derive(Serialize)]
 pub(super) struct CheckJson<'a> {

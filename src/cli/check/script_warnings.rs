@@ -1,8 +1,8 @@
 //! The warnings of `laggard check`: parts of a preset that are valid, but probably not what their
 //! author meant. They do not change the exit status.
 
-use laggard_live::shortest_round_trip;
 use laggard_run::{RunReport, script::step_command};
+use laggard_screen::course::parts::Part;
 use laggard_sim::{
     SimDuration, Simulation,
     action::{Command, HealTarget, KeyOperation, NodeFault, OperationKind},
@@ -10,12 +10,12 @@ use laggard_sim::{
     net::{LinkChange, LinkSelector},
     scenario::{Scenario, ScriptStep, Stage, StepAction},
 };
+use laggard_view::shortest_round_trip;
 
 use crate::cli::{
     edition,
     input::{find_lesson, is_unknown_name},
 };
-use crate::course::parts::Part;
 
 /// At most one in this many sentences of a lesson should lack a claim.
 const SENTENCES_PER_MISSING_CLAIM: usize = 5;
@@ -267,8 +267,9 @@ fn failures_by_step(report: &RunReport) -> Vec<u64> {
 mod tests {
     use std::sync::Arc;
 
+    use laggard_screen::presets::{builtin_text, lesson_names};
+
     use super::*;
-    use crate::presets::{builtin_text, lesson_names};
 
     fn warnings(preset: &str) -> String {
         let scenario = Arc::new(laggard_preset::parse("test", preset.as_bytes()).expect(preset));
@@ -359,7 +360,7 @@ mod tests {
 
     #[test]
     fn no_built_in_stage_has_a_delay_that_is_too_long() {
-        for name in laggard_testkit::sample(crate::presets::LAB_STAGES, 1) {
+        for name in laggard_testkit::sample(laggard_screen::presets::LAB_STAGES, 1) {
             assert_eq!(long_delay(&laggard_testkit::built_in(name)), None, "{name}");
         }
     }

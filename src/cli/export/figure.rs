@@ -1,20 +1,20 @@
 //! `laggard export PRESET --format svg`: writes one moment of a run as a figure for a slide.
 
-use laggard_live::{Snapshot, diagram::DiagramPart};
-use laggard_sim::RunPosition;
-use laggard_term::svg::{SvgHeader, figure_svg, points_on_slide};
-use laggard_widgets::diagram::FigureRoom;
-use ratatui::layout::Size;
-
-use super::selection::{Selection, has_diagram};
-use crate::{
-    cli::{args::PictureArgs, error::CliResult, output::print_error},
+use laggard_screen::{
     print::illustration::{Illustrator, Subject, shows_diagram},
     tui::{
         frame::figure::{clock_time, times},
         state::View,
     },
 };
+use laggard_sim::RunPosition;
+use laggard_term::svg::{SvgHeader, figure_svg, points_on_slide};
+use laggard_view::{Snapshot, diagram::DiagramPart};
+use laggard_widgets::diagram::FigureRoom;
+use ratatui::layout::Size;
+
+use super::selection::{Selection, has_diagram};
+use crate::cli::{args::PictureArgs, error::CliResult, output::print_error};
 
 /// The most cells of a figure whose text has [`READABLE_POINTS`] on a slide.
 const SLIDE_SIZE: Size = Size::new(85, 18);

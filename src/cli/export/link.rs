@@ -1,17 +1,15 @@
 //! `laggard export --format link`: prints a link that opens a preset in the web page.
 
+use laggard_screen::link::RunLink;
 use laggard_sim::protocol::program::NotForPrograms;
 
-use crate::{
-    cli::{
-        args::ExportArgs,
-        edition::expand_changes,
-        error::CliResult,
-        input::{apply_overrides, is_journal, load_with_seed},
-        link::PAGE_FILE,
-        output::{print, print_error},
-    },
-    link::RunLink,
+use crate::cli::{
+    args::ExportArgs,
+    edition::expand_changes,
+    error::CliResult,
+    input::{apply_overrides, is_journal, load_with_seed},
+    link::PAGE_FILE,
+    output::{print, print_error},
 };
 
 #[derive(Debug, thiserror::Error)]

@@ -1,18 +1,18 @@
 //! `laggard export PRESET --animate` or `--format cast`: draws the screen in motion.
 
-use laggard_sim::SimTime;
-use laggard_term::{cast::AsciicastWriter, screen::Screen, svg::AnimatedSvg};
-use ratatui::layout::Size;
-
-use super::selection::Selection;
-use crate::{
-    cli::{args::PictureArgs, error::CliResult},
+use laggard_screen::{
     print::{
         animation::{Projector, Storyboard},
         replay::Replay,
     },
     tui::frame::draw::is_large_enough,
 };
+use laggard_sim::SimTime;
+use laggard_term::{cast::AsciicastWriter, screen::Screen, svg::AnimatedSvg};
+use ratatui::layout::Size;
+
+use super::selection::Selection;
+use crate::cli::{args::PictureArgs, error::CliResult};
 
 /// The size of the screen if the user gives none.
 const DEFAULT_SIZE: Size = Size {

@@ -1,21 +1,19 @@
 //! Plays the preset of a picture or a recording, and finds the part of the run that the options select.
 
 use laggard_export::find_key;
-use laggard_live::Snapshot;
 use laggard_run::{RunReport, is_cut_off};
+use laggard_screen::print::replay::{Moment, Replay};
 use laggard_sim::{KeyId, RunPosition, SimTime};
 use laggard_support::text::pluralize;
-use laggard_widgets::diagram::Timeline;
+use laggard_view::Snapshot;
+use laggard_widgets::diagram::TimelineState;
 
 use super::export_error;
-use crate::{
-    cli::{
-        args::ExportArgs,
-        error::CliResult,
-        input::parse_time,
-        long_run::{warn_of_early_end, with_progress_message},
-    },
-    print::replay::{Moment, Replay},
+use crate::cli::{
+    args::ExportArgs,
+    error::CliResult,
+    input::parse_time,
+    long_run::{warn_of_early_end, with_progress_message},
 };
 
 /// A run has a message diagram if that fits this many columns.
@@ -168,5 +166,5 @@ fn sentence(report: &RunReport, number: usize) -> Result<Moment, SelectionError>
 }
 
 pub(super) fn has_diagram(snapshot: &Snapshot) -> bool {
-    Timeline::has_diagram(snapshot, DIAGRAM_WIDTH)
+    TimelineState::has_diagram(snapshot, DIAGRAM_WIDTH)
 }

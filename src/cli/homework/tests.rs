@@ -3,9 +3,9 @@
 use std::fs;
 
 use laggard_preset::migrations::EarlierProblems;
+use laggard_screen::tui::files::save;
 
 use super::*;
-use crate::tui::files::save;
 
 /// Takes an earlier file of the lesson `histories` for that of version 0.1.0.
 pub(in crate::cli) const HISTORY: ProblemHistory = ProblemHistory(&[EarlierProblems {

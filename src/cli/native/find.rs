@@ -17,9 +17,9 @@ use laggard_search::find::{
 use laggard_sim::Seed;
 use laggard_support::{
     files::{WriteMode, write_whole_file},
+    shell::{set_options, shell_quote, with_program_option},
     text::pluralize,
 };
-use laggard_term::shell::{set_options, shell_quote, with_program_option};
 use strum::VariantArray;
 
 use super::{

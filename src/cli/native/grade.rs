@@ -37,6 +37,8 @@ use laggard_support::{
 };
 
 pub(super) use self::stage::stories_of;
+use laggard_screen::course::lessons::lesson_name;
+
 use self::{
     class_list::{ClassList, MARK_PREFIX},
     files::{SubmissionFiles, SubmissionKind, is_archive},
@@ -49,12 +51,9 @@ use super::{
     args::{GradeArgs, GradeFormat},
     paths::expand_patterns,
 };
-use crate::{
-    cli::{
-        error::CliResult,
-        output::{check_file, print, print_error, write_file},
-    },
-    course::lessons::lesson_name,
+use crate::cli::{
+    error::CliResult,
+    output::{check_file, print, print_error, write_file},
 };
 
 /// The reason why nothing is graded.

@@ -13,21 +13,21 @@ use std::{
 };
 
 use laggard_preset::problem::quoted;
-use laggard_sim::{Seed, scenario::Scenario};
-
-use self::{exam::exam, quiz::quiz, title::list_title};
-use super::args::{HandoutArgs, HandoutFormatArg};
-use crate::{
-    cli::{
-        error::CliResult,
-        input::{EmptyLessonList, expand_lesson_lists, find_lesson, load_story, read_file},
-        long_run::{warn_of_early_end, with_progress_message},
-        output::print,
-    },
+use laggard_screen::{
     course::{lessons::lesson_name, parts::Part},
     link::RunLink,
     presets::{lesson_names, problems_of},
     print::handout::{self, HandoutContent, Markup, PresetReference},
+};
+use laggard_sim::{Seed, scenario::Scenario};
+
+use self::{exam::exam, quiz::quiz, title::list_title};
+use super::args::{HandoutArgs, HandoutFormatArg};
+use crate::cli::{
+    error::CliResult,
+    input::{EmptyLessonList, expand_lesson_lists, find_lesson, load_story, read_file},
+    long_run::{warn_of_early_end, with_progress_message},
+    output::print,
 };
 
 const BUILD_HELP: &str = "help: `cargo xtask package web` builds laggard.html";

@@ -10,16 +10,14 @@
 mod examples;
 
 use clap::{Arg, Args as _, Command, CommandFactory as _};
+use laggard_screen::course::{lessons::lesson_name, parts::Part};
 use laggard_support::text::join;
 
 use super::{
     args::{Args, STATUS_HELP},
     command_group::CommandGroup,
 };
-use crate::{
-    cli::args::ScreenArgs,
-    course::{lessons::lesson_name, parts::Part},
-};
+use crate::cli::args::ScreenArgs;
 
 /// The template of the help. Most of it is inserted as `{after-help}`, because clap keeps both a
 /// short and a long text for that placeholder.
@@ -239,7 +237,7 @@ mod tests {
     #[test]
     fn the_help_of_lesson_names_every_lesson_with_its_number() {
         let help = lesson_help();
-        for (index, lesson) in crate::presets::lesson_names().enumerate() {
+        for (index, lesson) in laggard_screen::presets::lesson_names().enumerate() {
             let entry = format!(" {} {}", index + 1, lesson_name(&lesson));
             assert!(help.contains(&entry), "{entry}\n{help}");
         }

@@ -9,15 +9,13 @@ mod printing;
 mod report;
 mod slide;
 
-use input::Input;
 use laggard_history::{
     HistoryValue, InitialState, ObjectModel,
     formats::HistoryParseError,
     linear::{Budget, ConsistencyCheck, UnsupportedHistory, judge_model},
 };
 use laggard_preset::problem::quoted;
-use laggard_term::shell::shell_quote;
-use report::JudgeReport;
+use laggard_support::shell::shell_quote;
 
 use super::{
     args::{JudgeArgs, JudgeFormat},
@@ -27,6 +25,8 @@ use crate::cli::{
     error::{CliError, CliResult},
     output::print,
 };
+use input::Input;
+use report::JudgeReport;
 
 /// The default of `--steps` for a recorded history.
 const RECORDED_STEPS: u64 = 100_000_000;

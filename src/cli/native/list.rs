@@ -3,17 +3,17 @@
 
 use laggard_export::json_document;
 use laggard_preset::problem::quoted;
-use laggard_term::paint::{cells, wrap};
-use serde_json::json;
-
-use crate::{
-    cli::{args::ReportFormat, error::CliResult, output::print},
+use laggard_screen::{
     presets::{Coverage, OtherExample, other_examples},
     tui::{
         preset_index::{PRESETS, SearchablePreset, heading_before, is_cited},
         word_search::{Query, ranked_matches},
     },
 };
+use laggard_support::text_layout::{cells, wrap};
+use serde_json::json;
+
+use crate::cli::{args::ReportFormat, error::CliResult, output::print};
 
 const HOW_TO_OPEN: &str =
     "`laggard NAME` opens a preset, and `laggard run NAME` prints its events.";
@@ -142,7 +142,9 @@ mod tests {
     fn a_fault_finds_exactly_the_presets_whose_script_has_it() {
         let found = names("partition");
         for SearchablePreset { name, .. } in PRESETS.iter() {
-            let script = crate::presets::find(name).expect("a preset").script;
+            let script = laggard_screen::presets::find(name)
+                .expect("a preset")
+                .script;
             let has_partition = script
                 .iter()
                 .any(|step| matches!(step.action, StepAction::Do(Command::Partition { .. })));
@@ -168,7 +170,7 @@ mod tests {
     #[test]
     fn a_cited_example_is_found_by_its_author_its_title_its_figure_and_its_name() {
         for preset in PRESETS.iter() {
-            let text = crate::presets::builtin_text(preset.name).expect("a preset");
+            let text = laggard_screen::presets::builtin_text(preset.name).expect("a preset");
             let citations = preset.citations();
             assert_eq!(
                 citations.len(),

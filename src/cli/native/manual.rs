@@ -2,8 +2,10 @@
 
 use std::fmt::Write as _;
 
+use laggard_screen::tui::keys;
+
 use super::help;
-use crate::{cli::screen_settings::SETTINGS, tui::keys};
+use crate::cli::screen_settings::SETTINGS;
 
 /// Returns what clap generates for the commands, followed by the settings and the keys.
 pub(super) fn page() -> String {

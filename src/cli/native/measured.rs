@@ -10,12 +10,10 @@ use laggard_preset::{
     latencies::{ExpandedText, expand_change},
     problem::DocumentErrors,
 };
+use laggard_screen::presets::find_preset_with_notes;
 use laggard_sim::scenario::Scenario;
 
-use crate::{
-    cli::{error::CliResult, input::ArgumentError},
-    presets::find_preset_with_notes,
-};
+use crate::cli::{error::CliResult, input::ArgumentError};
 
 /// Finds a preset, and prints the notes about the files of latencies that it names.
 pub(in crate::cli) fn find_preset(argument: &str) -> Result<Scenario, DocumentErrors> {

@@ -3,15 +3,15 @@
 use std::{io::ErrorKind, path::Path};
 
 use laggard_program::{TEMPLATE, is_python_file};
-use laggard_support::files::{WriteMode, YAML_EXTENSIONS, has_extension, write_whole_file};
-use laggard_term::shell::{shell_quote, with_program_option};
+use laggard_screen::presets::LAB_STAGES;
+use laggard_support::{
+    files::{WriteMode, YAML_EXTENSIONS, has_extension, write_whole_file},
+    shell::{shell_quote, with_program_option},
+};
 
-use crate::{
-    cli::{
-        error::CliResult,
-        output::{FileError, print, print_result},
-    },
-    presets::LAB_STAGES,
+use crate::cli::{
+    error::CliResult,
+    output::{FileError, print, print_result},
 };
 
 /// A short but complete lesson. Its comments say where to change it.

@@ -3,19 +3,17 @@
 
 use std::io::{self, IsTerminal as _};
 
+use laggard_screen::tui::{
+    files::unsaved::Ending,
+    notes::{self, NotesPage},
+};
 use laggard_term::guard::TerminalGuard;
 
-use crate::{
-    cli::{
-        args::AppearanceArgs,
-        error::{CliError, CliResult},
-        output::print_result,
-        screen::{resolve_appearance, run_screen},
-    },
-    tui::{
-        files::unsaved::Ending,
-        notes::{self, NotesPage},
-    },
+use crate::cli::{
+    args::AppearanceArgs,
+    error::{CliError, CliResult},
+    output::print_result,
+    screen::{resolve_appearance, run_screen},
 };
 
 #[derive(Debug, thiserror::Error)]

@@ -10,11 +10,12 @@ use std::{
 
 use glob::MatchOptions;
 use laggard_preset::problem::quoted;
+use laggard_screen::link::RunLink;
 use laggard_support::files::{
     YAML_EXTENSIONS, has_extension, is_hidden, is_left_by_tool, is_pattern, list_folder,
 };
 
-use crate::{cli::error::CliResult, link::RunLink};
+use crate::cli::error::CliResult;
 
 /// The reason why an argument stands for no file.
 #[derive(Debug, thiserror::Error)]

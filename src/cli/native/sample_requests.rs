@@ -1,8 +1,9 @@
 //! The first requests that `laggard serve` prints, for the user to paste.
 
-use laggard_live::{ServerInfo, Snapshot};
+use laggard_session::ServerInfo;
 use laggard_sim::{NodeId, protocol::ReplicaRole};
-use laggard_term::shell::shell_quote;
+use laggard_support::shell::shell_quote;
+use laggard_view::Snapshot;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 /// The characters that are escaped in a URL: all but the unreserved ones of RFC 3986.

@@ -9,16 +9,16 @@ use std::{
     time::Duration,
 };
 
-use super::sample_requests::sample_requests;
-use laggard_live::{
-    AccessCodes, ActorHandle, AutoPause, ClockMode, ClockState, EndedSession, JournalFile,
-    JournalFolder, JournalReadError, JournalWriter, LaboratoryOptions, LaboratoryRequest, SavedRun,
-    ServerInfo, StatePart, StatusMessage, class::participants::Classroom, spawn_with_journal,
+use laggard_session::{
+    AccessCodes, ActorHandle, AutoPause, ClockMode, EndedSession, JournalFile, JournalFolder,
+    JournalReadError, JournalWriter, SavedRun, ServerInfo, SessionOptions, SessionRequest,
+    StatePart, class::participants::Classroom, spawn_with_journal,
 };
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_view::{ClockState, StatusMessage};
 use serde::{Deserialize, Serialize};
 
-use super::args::ServeArgs;
+use super::{args::ServeArgs, sample_requests::sample_requests};
 use crate::cli::{
     admin_code::startup_text,
     error::CliResult,
@@ -71,7 +71,7 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
         .and_then(|session| session.saved.state(StatePart::Server));
     let server = open_server(args, earlier)?;
 
-    let start = LaboratoryOptions {
+    let start = SessionOptions {
         seed: args.seed.value.map_or(scenario.seed, Seed),
         auto_pause: AutoPause::Never,
         clock: match server.info.clock {
@@ -199,10 +199,10 @@ async fn resume(handle: &ActorHandle, session: ResumedSession, server: &ServerIn
     }
     // A screen may have left the session at an earlier sentence, where requests are refused.
     if handle.snapshots.borrow().playhead.is_in_past() {
-        drop(handle.requests.send(LaboratoryRequest::ToEnd));
+        drop(handle.requests.send(SessionRequest::ToEnd));
     }
     if server.clock == ClockMode::WallClock {
-        drop(handle.requests.send(LaboratoryRequest::Play));
+        drop(handle.requests.send(SessionRequest::Play));
     }
 }
 
@@ -278,7 +278,7 @@ impl Server {
     pub(in crate::cli) fn spawn(
         self,
         scenario: Arc<Scenario>,
-        start: LaboratoryOptions,
+        start: SessionOptions,
         folder: Option<JournalFolder>,
         class: Arc<Classroom>,
     ) -> io::Result<(ActorHandle, RunningServer)> {
@@ -304,7 +304,7 @@ impl Server {
 /// network nor for a screen.
 fn spawn_cluster(
     scenario: Arc<Scenario>,
-    start: LaboratoryOptions,
+    start: SessionOptions,
     journal: JournalWriter,
     server: &Server,
 ) -> io::Result<ActorHandle> {

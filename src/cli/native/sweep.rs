@@ -9,6 +9,7 @@ use std::{
 };
 
 use laggard_explain::statistics::{BarPlot, Figure, FigureEstimates, PooledFigures, RunCount};
+use laggard_report::figure_tables::{NamedRow, runs_text};
 use laggard_search::sweep::{
     MergeError, RowFormat, SeedRange, ShardIndex, ShardName, ShardSet, ShardWriter, SweepAxis,
     SweepPlan, SweepRow, SweepVariant, VariantSettings, save_notes,
@@ -20,7 +21,6 @@ use serde_yaml::{Mapping, Value as Yaml};
 
 use super::{
     args::{SweepArgs, SweepCommand, SweepFormatArg},
-    figure_tables::{NamedRow, output_width, paragraph, runs_text, table_text},
     paths::expand_patterns,
     progress::progress_line,
     threads::thread_count,
@@ -29,8 +29,8 @@ use crate::cli::{
     error::{CliError, CliResult},
     input::{apply_changes, apply_option, load},
     output::{
-        FileError, check_file, end_with_reader, flush, print, print_error, prints_to_terminal,
-        redirect, set_failed_write_status,
+        FileError, check_file, end_with_reader, flush, page, print, print_error,
+        prints_to_terminal, redirect, set_failed_write_status,
     },
     program::with_program_after_changes,
 };
@@ -148,10 +148,10 @@ impl SweepPrinter {
         });
         print(&format!(
             "{runs}\n\n{}",
-            table_text(&paths.join(", "), &named.collect::<Vec<_>>())
+            page().table_text(&paths.join(", "), &named.collect::<Vec<_>>())
         ));
         if rows.len() > 1 || self.layout.plot.is_some() {
-            print(&format!("\n{}", plot.text(output_width())));
+            print(&format!("\n{}", plot.text(page().width())));
         }
         if paths.is_empty() {
             let findings = findings_text(&self.variants[0].pooled, program);
@@ -325,7 +325,10 @@ fn play_with_checkpoint(
 
 /// Prints the warnings about a sweep whose results have this `format`.
 fn print_caveats(caveats: &[String], format: Option<SweepFormatArg>) {
-    let text: String = caveats.iter().map(|caveat| paragraph(caveat)).collect();
+    let text: String = caveats
+        .iter()
+        .map(|caveat| page().paragraph(caveat))
+        .collect();
     // The caveats of a table go to standard output, so that they are saved with it.
     if matches!(format, None | Some(SweepFormatArg::Text)) {
         print(&text);

@@ -10,10 +10,10 @@ use laggard_preset::{
     problem::{nearest, quoted},
     systems::{PROFILES, SystemProfile, UNLISTED_SYSTEM_HELP, all_settings, find_profile},
 };
-use laggard_term::paint::{cells, wrap};
+use laggard_report::figure_tables::align_left;
+use laggard_support::text_layout::{cells, wrap};
 use serde::Serialize;
 
-use super::figure_tables::align_left;
 use crate::cli::{
     args::ReportFormat,
     error::CliResult,

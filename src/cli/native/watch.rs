@@ -4,12 +4,10 @@ use std::{path::Path, sync::Arc};
 
 use laggard_preset::{ReportLine, problem::quoted};
 use laggard_program::ChildProgram;
+use laggard_screen::tui::files::watch::PresetWatcher;
 use laggard_sim::{Seed, protocol::program::Program};
 
-use crate::{
-    cli::{error::CliResult, input::is_journal},
-    tui::files::watch::PresetWatcher,
-};
+use crate::cli::{error::CliResult, input::is_journal};
 
 const NEEDS_FILE: &str = "--watch needs a preset file";
 const HELP: &str =

@@ -1,6 +1,6 @@
 //! The subcommands that print information: `list` and `systems`.
 
-use laggard::presets::builtin_presets;
+use laggard_screen::presets::builtin_presets;
 use serde_json::Value;
 
 use super::succeeds;

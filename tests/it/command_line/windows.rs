@@ -3,9 +3,9 @@
 
 use std::{fs, path::Path, process::Stdio};
 
-use laggard::presets::builtin_text;
-use laggard_live::encode_journal;
 use laggard_run::Timeline;
+use laggard_screen::presets::builtin_text;
+use laggard_session::encode_journal;
 use laggard_sim::Seed;
 use laggard_testkit::scenario;
 

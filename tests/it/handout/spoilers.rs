@@ -1,9 +1,9 @@
 //! The law that no picture on a worksheet shows what an earlier question asks for.
 
-use laggard::{course::parts::Part, presets::lesson_names};
-use laggard_live::StepFocus;
+use laggard_screen::{course::parts::Part, presets::lesson_names};
 use laggard_sim::scenario::{Scenario, StepAction};
 use laggard_testkit::built_in;
+use laggard_view::StepFocus;
 use regex_lite::Regex;
 
 use super::printed;

@@ -5,7 +5,7 @@ use std::{
     process::{Command, Stdio},
 };
 
-use laggard::presets::builtin_presets;
+use laggard_screen::presets::builtin_presets;
 use laggard_testkit::sample;
 
 use super::{Server, raw_command};

@@ -1,10 +1,10 @@
 //! The output of `laggard why`: it fits a small terminal, and each row can be reproduced.
 
-use laggard::presets::builtin_presets;
-use laggard_testkit::sample;
+use laggard_screen::presets::builtin_presets;
+use laggard_testkit::{printed_changes, sample};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::{many_runs::printed, why::support::printed_changes};
+use crate::many_runs::printed;
 
 /// Returns the non-zero cells of a row, after its name. Columns are at least two spaces
 /// apart. Zeros are dropped because a table omits a column that is zero in every row.

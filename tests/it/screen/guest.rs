@@ -61,7 +61,7 @@ fn every_deadly_signal_gives_the_terminal_back_and_ends_with_128_and_its_number(
 }
 
 #[test]
-fn control_z_fg_and_control_l_work_in_the_laboratory_the_game_and_the_notes() {
+fn control_z_fg_and_control_l_work_in_the_cluster_the_game_and_the_notes() {
     for (arguments, text) in [
         ("", "oslo"),
         ("play 1", "Begin the story"),

@@ -1,6 +1,6 @@
 //! The program survives constant resizing and floods of random input.
 
-use laggard::presets::builtin_presets;
+use laggard_screen::presets::builtin_presets;
 use laggard_testkit::{TestRng, runs, seeds};
 use rand::{RngExt as _, SeedableRng as _};
 

@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use laggard_live::JOURNAL_EXTENSION;
 use laggard_program::TEMPLATE;
+use laggard_session::JOURNAL_EXTENSION;
 
 use super::{Home, shows};
 

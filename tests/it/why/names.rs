@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard::presets::builtin_presets;
+use laggard_screen::presets::builtin_presets;
 use laggard_sim::{EventKind, KeyId, NodeId, WriteId};
 use laggard_testkit::{built_in, sample, scenario};
 use regex_lite::Regex;

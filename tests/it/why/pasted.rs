@@ -2,16 +2,30 @@
 
 use std::sync::Arc;
 
-use laggard::presets::builtin_presets;
-use laggard_explain::diagnosis::DiagnosisSubject;
+use laggard_explain::{
+    diagnosis::DiagnosisSubject,
+    fixes::{FixReport, FixSearch},
+};
 use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, Outcome, Timeline, check::Anomaly};
-use laggard_testkit::{built_in, expect_at_least, random_preset, runs, sample, scenario, seeds};
-
-use crate::{
-    binary::{RunToEnd as _, laggard},
-    why::support::{printed_changes, worst_problem_fixes},
+use laggard_screen::presets::builtin_presets;
+use laggard_testkit::{
+    built_in, expect_at_least, printed_changes, random_preset, runs, sample, scenario, seeds,
 };
+
+use crate::binary::{RunToEnd as _, laggard};
+
+/// Returns what the search of plain `laggard why` finds for the finished `run`.
+fn worst_problem_fixes(run: &Timeline) -> FixReport {
+    let Some(subject) = DiagnosisSubject::worst(run) else {
+        return FixReport::default();
+    };
+    let mut rewound = run.copy(None);
+    if let DiagnosisSubject::Anomaly(anomaly) = &subject {
+        rewound.seek(anomaly.position);
+    }
+    FixSearch::new(&rewound, &subject).finish()
+}
 
 /// Returns the step of the script whose operation suffered the anomaly.
 fn source<'a>(anomaly: &Anomaly, run: &'a Timeline) -> Option<&'a CommandSource> {

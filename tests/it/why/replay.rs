@@ -3,45 +3,43 @@
 
 use std::sync::Arc;
 
-use laggard_live::{
-    AutoPause, ClockState, CompareWith, Laboratory, LaboratoryOptions, LaboratoryRequest,
-};
+use laggard_preset::WithChanges as _;
 use laggard_run::check::run_history::{Point, RunHistory};
+use laggard_session::{AutoPause, LiveSession, SessionOptions, SessionRequest};
 use laggard_sim::{
     Seed, SimDuration,
     scenario::{PresetChange, Scenario},
 };
-use laggard_testkit::scenario;
+use laggard_testkit::{sample, scenario};
+use laggard_view::{ClockState, CompareWith};
 
-use crate::why::support::{run_with, seeds};
-
-fn perform(laboratory: &mut Laboratory, request: LaboratoryRequest) {
-    drop(laboratory.handle(request));
-    drop(laboratory.run_to_completion(1_000, 100_000, |_| {}));
+fn perform(live: &mut LiveSession, request: SessionRequest) {
+    drop(live.handle(request));
+    drop(live.run_to_completion(1_000, 100_000, |_| {}));
 }
 
 /// Plays the whole script with a comparison run beside it, and leaves the clock stopped.
-fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> Laboratory {
+fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> LiveSession {
     let auto_pause = AutoPause::Never;
     let clock = ClockState::Stopped;
-    let mut laboratory = Laboratory::new(
+    let mut live = LiveSession::new(
         Arc::clone(scenario),
-        LaboratoryOptions {
+        SessionOptions {
             seed,
             auto_pause,
             clock,
         },
     );
     perform(
-        &mut laboratory,
-        LaboratoryRequest::Comparison(Some(CompareWith::Change(change.clone()))),
+        &mut live,
+        SessionRequest::Comparison(Some(CompareWith::Change(change.clone()))),
     );
     for _ in &scenario.script {
-        perform(&mut laboratory, LaboratoryRequest::NextStep);
+        perform(&mut live, SessionRequest::NextStep);
         // The comparison run catches up at each snapshot.
-        drop(laboratory.snapshot());
+        drop(live.snapshot());
     }
-    laboratory
+    live
 }
 
 /// When each operation began and ended, and its answer.
@@ -97,14 +95,15 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
     for (preset, set) in cases {
         let scenario = Arc::new(scenario(preset));
         let change = PresetChange::new(set, set);
-        for seed in seeds() {
-            let mut laboratory = played(&scenario, seed, &change);
-            perform(
-                &mut laboratory,
-                LaboratoryRequest::Wait(SimDuration::secs(90)),
-            );
-            let beside = laboratory.snapshot().comparison.expect("a comparison");
-            let from_the_beginning = run_with(laboratory.timeline(), &change);
+        for seed in sample(1..=20, 10).map(Seed) {
+            let mut live = played(&scenario, seed, &change);
+            perform(&mut live, SessionRequest::Wait(SimDuration::secs(90)));
+            let beside = live.snapshot().comparison.expect("a comparison");
+            let changed = scenario
+                .with_changes(&change.set)
+                .expect("a change that fits");
+            let from_the_beginning =
+                laggard_explain::run(&Arc::new(changed), seed, |_, _| {}).timeline;
             assert_eq!(
                 operations(&beside.other.operations),
                 operations(from_the_beginning.history()),
@@ -117,13 +116,13 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
 #[test]
 fn a_command_that_still_waits_in_the_comparison_is_counted() {
     let change = PresetChange::new("cluster.replication.primary.acks=majority", "a majority");
-    let mut laboratory = played(
+    let mut live = played(
         &Arc::new(scenario(include_str!(
             "../../cases/stale-reads/replica-fix.yaml"
         ))),
         Seed(1),
         &change,
     );
-    let beside = laboratory.snapshot().comparison.expect("a comparison");
+    let beside = live.snapshot().comparison.expect("a comparison");
     assert_eq!((beside.waiting, beside.other.findings.tally.reads), (1, 0));
 }

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use laggard::cli::why_text;
 use laggard_explain::diagnosis::{Diagnosis, DiagnosisSubject};
+use laggard_report::why_text;
 use laggard_run::{Outcome, Timeline};
 use laggard_sim::work;
 use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};

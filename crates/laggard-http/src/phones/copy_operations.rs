@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use laggard_live::class::participants::ClassState;
 use laggard_run::check::run_history::RunOperation;
+use laggard_session::class::participants::ClassState;
 use laggard_sim::SimTime;
 use tokio::sync::watch;
 

@@ -7,7 +7,7 @@ use axum::{
     http::{HeaderMap, StatusCode, header, request::Parts},
     response::{IntoResponse as _, Response},
 };
-use laggard_live::class::speaker_notes::speaker_notes;
+use laggard_session::class::speaker_notes::speaker_notes;
 use laggard_sim::action::{KeyOperation, OperationKind};
 use laggard_support::text::escape_xml;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};

@@ -2,7 +2,7 @@
 //! after a lost connection.
 
 use axum::http::{HeaderMap, StatusCode};
-use laggard_live::class::participants::{Classroom, Participant, ParticipantStatus};
+use laggard_session::class::participants::{Classroom, Participant, ParticipantStatus};
 
 use crate::{
     access::{TOKEN_COOKIE, cookie},

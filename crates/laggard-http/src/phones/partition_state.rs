@@ -1,16 +1,14 @@
 //! What a phone shows of a partition: its side, and the fate of its write.
 
-use laggard_live::{
-    Snapshot,
-    class::{WriteFate, participants::Participant},
-};
 use laggard_run::check::run_history::RunOperation;
+use laggard_session::class::participants::Participant;
 use laggard_sim::{
     NodeId,
     action::KeyOperation,
     data::{CrdtUpdate, Value, Version},
 };
 use laggard_support::text::compact_value;
+use laggard_view::{Snapshot, WriteFate};
 use serde::Serialize;
 
 /// Where a phone is in the network.

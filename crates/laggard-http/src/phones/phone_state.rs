@@ -3,16 +3,13 @@
 
 use std::{borrow::Cow, cmp::Reverse};
 
-use laggard_live::{
-    Snapshot,
-    class::participants::{
-        AnswerState, ClassQuestion, ClassState, OperationBar, Participant, ParticipantStatus,
-        VoteKind,
-    },
-};
 use laggard_run::check::run_history::{OperationStatus, RunOperation};
+use laggard_session::class::participants::{
+    ClassQuestion, ClassState, Participant, ParticipantStatus, VoteKind,
+};
 use laggard_sim::{OperationOutcome, SharedSort, SimTime, scenario::PhoneAccess};
 use laggard_support::text::compact_value;
+use laggard_view::{AnswerState, OperationBar, Snapshot};
 use serde::Serialize;
 
 use super::{
@@ -368,25 +365,26 @@ fn newest_value(operation: &RunOperation, snapshot: &Snapshot) -> Option<String>
 
 #[cfg(test)]
 mod tests {
-    use laggard_live::{AutoPause, ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest};
     use laggard_run::CommandSource;
+    use laggard_session::{AutoPause, LiveSession, SessionOptions, SessionRequest};
     use laggard_sim::{
         ClientId, KeyId, Seed,
         action::{ClientOperation, Command, ConsistencyLevel, KeyOperation},
     };
     use laggard_testkit::built_in;
+    use laggard_view::ClockState;
 
     use super::*;
 
     #[test]
     fn an_unanswered_read_shows_no_value() {
         let scenario = built_in("favorite-color");
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed: Seed(1),
             auto_pause: AutoPause::Never,
             clock: ClockState::Stopped,
         };
-        let mut laboratory = Laboratory::new(scenario.into(), start);
+        let mut live = LiveSession::new(scenario.into(), start);
         for (level, value, waits) in [
             (ConsistencyLevel::One, "blue", false),
             (ConsistencyLevel::All, "", true),
@@ -395,11 +393,11 @@ mod tests {
                 level: Some(level),
                 ..ClientOperation::new(ClientId(0), KeyId(0), KeyOperation::Read)
             };
-            drop(laboratory.handle(LaboratoryRequest::Execute(
+            drop(live.handle(SessionRequest::Execute(
                 vec![Command::Submit(ask)],
                 CommandSource::Program,
             )));
-            let snapshot = laboratory.snapshot();
+            let snapshot = live.snapshot();
             let newest = snapshot
                 .operations
                 .operations

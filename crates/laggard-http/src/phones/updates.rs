@@ -12,7 +12,7 @@ use axum::{
     response::sse::{Event, KeepAlive, Sse},
 };
 use futures_util::{Stream, stream};
-use laggard_live::class::participants::{ClassState, Participant};
+use laggard_session::class::participants::{ClassState, Participant};
 use tokio::{sync::watch, time::sleep};
 
 use super::phone_state::phone_state;

@@ -11,22 +11,22 @@ use std::{
     time::Duration,
 };
 
-use laggard_live::{
-    AccessCodes, ActorHandle, AutoPause, ClockMode, ClockState, LaboratoryOptions,
-    LaboratoryRequest, ServerInfo, Snapshot,
-    class::participants::{AnswerState, Classroom, ScreenSummary, VoteKind},
-    correct_answer, spawn,
+use laggard_session::{
+    AccessCodes, ActorHandle, AutoPause, ClockMode, ServerInfo, SessionOptions, SessionRequest,
+    class::participants::{Classroom, ScreenSummary, VoteKind},
+    spawn,
 };
 use laggard_sim::{
     RunPosition, Seed, SimDuration,
     scenario::{PhoneAccess, PredictionChoice, Scenario, StepAction},
 };
 use laggard_testkit::{built_in, runs, scenario};
+use laggard_view::{AnswerState, ClockState, Snapshot, correct_answer};
 use rand::seq::IndexedRandom as _;
 use serde_json::Value;
 use tokio::runtime::{Builder, Runtime};
 
-/// A laboratory with a server that requires the join code. Its clock runs only for the script.
+/// A session with a server that requires the join code. Its clock runs only for the script.
 struct Class {
     runtime: Runtime,
     handle: ActorHandle,
@@ -61,7 +61,7 @@ impl Class {
             join: "CLASS".into(),
             admin: "ADMIN".into(),
         });
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed,
             auto_pause: AutoPause::Never,
             clock: ClockState::Stopped,
@@ -178,14 +178,14 @@ impl Class {
         )
     }
 
-    fn request(&self, request: LaboratoryRequest) -> Arc<Snapshot> {
+    fn request(&self, request: SessionRequest) -> Arc<Snapshot> {
         self.handle.requests.send(request).expect("an actor");
         self.runtime.block_on(self.handle.fresh_snapshot())
     }
 
     /// Plays the script until `step` is the next step.
     fn run_to(&self, step: usize) -> Arc<Snapshot> {
-        self.request(LaboratoryRequest::RunScriptTo(step));
+        self.request(SessionRequest::RunScriptTo(step));
         let mut snapshots = self.handle.snapshots.clone();
         let is_there = |snapshot: &Arc<Snapshot>| {
             snapshot.script.next >= step && snapshot.session.replay_status.is_none()
@@ -286,7 +286,7 @@ fn play_script(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepState
         class.use_every_address(&scenario.keys[scenario.focus.index()]);
         assert!(
             class
-                .request(LaboratoryRequest::Frame)
+                .request(SessionRequest::Frame)
                 .recent
                 .events
                 .is_empty()
@@ -302,7 +302,7 @@ fn play_script(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepState
                 class.ask("POST /class", cookie, "{}");
             }
         }
-        step_state(&class.request(LaboratoryRequest::Frame))
+        step_state(&class.request(SessionRequest::Frame))
     };
     (1..=scenario.script.len()).map(after_step).collect()
 }
@@ -440,7 +440,7 @@ fn an_own_key_lags_and_fails_with_the_story_and_keeps_its_value_after_an_undo() 
     assert_eq!(read("lima"), ok("red"));
     class.run_to(3);
     assert_eq!(read("lima").0, 503);
-    class.request(LaboratoryRequest::Undo);
+    class.request(SessionRequest::Undo);
     assert_eq!(read("lima"), ok("red"));
     assert_eq!(class.ask("DELETE /join", ada, ""), ok("OK"));
     assert_eq!(
@@ -464,7 +464,7 @@ fn phones_write_the_key_on_the_screen_before_and_after_a_story_and_where_the_pre
         assert_eq!(write(), in_story);
         class.run_to(4);
         assert_eq!(write(), in_story, "the last sentence is still there");
-        class.request(LaboratoryRequest::Wait(SimDuration::secs(1)));
+        class.request(SessionRequest::Wait(SimDuration::secs(1)));
         assert_eq!(write(), 200);
     }
 }
@@ -495,9 +495,9 @@ fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
 #[test]
 fn phones_use_up_no_action_of_a_goal() {
     let class = Class::open(&built_in("lesson-conflicts"), Seed(1), &["ada"]);
-    class.request(LaboratoryRequest::Try);
+    class.request(SessionRequest::Try);
     class.use_every_address("list");
-    let commands = class.request(LaboratoryRequest::Frame).playhead.commands;
+    let commands = class.request(SessionRequest::Frame).playhead.commands;
     assert_eq!((commands.so_far, commands.total), (0, 0));
 }
 
@@ -578,11 +578,7 @@ fn nothing_that_a_student_types_reaches_the_run_unless_the_preset_shares_it() {
             if step > 0 {
                 class.run_to(step);
             }
-            let before = class
-                .request(LaboratoryRequest::Frame)
-                .playhead
-                .commands
-                .total;
+            let before = class.request(SessionRequest::Frame).playhead.commands.total;
             for _ in 0..runs(25, 200) {
                 let [line, header, body] = hostile_request(&mut rng);
                 let cookie = *[&*class.phones[0].1, ""]
@@ -593,7 +589,7 @@ fn nothing_that_a_student_types_reaches_the_run_unless_the_preset_shares_it() {
             class.ask("POST /class", &class.phones[0].1, r#"{"write": "red"}"#);
 
             // The screen draws what follows from the commands, and the notification.
-            let snapshot = class.request(LaboratoryRequest::Frame);
+            let snapshot = class.request(SessionRequest::Frame);
             let log = snapshot.run().log().iter();
             let commands: Vec<_> = log.map(|logged| (&logged.command, &logged.cause)).collect();
             let shown = format!("{commands:?} {:?}", snapshot.session.notification);
@@ -628,7 +624,7 @@ fn the_teacher_writes_any_text_and_can_allow_it_to_the_class() {
             class.ask("PUT /kv/any", &class.phones[0].1, "text"),
             ok("OK")
         );
-        let snapshot = class.request(LaboratoryRequest::Frame);
+        let snapshot = class.request(SessionRequest::Frame);
         let clients = snapshot.view.active_clients().skip(1);
         assert!(clients.map(|(_, client)| &*client.name).eq([name]));
         class.classroom.toggle_names(&preset);

@@ -221,7 +221,7 @@ pub enum Design {
 /// What a run has shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Verdict {
+pub enum RaceVerdict {
     /// Reads were judged, and each race is accepted or handled.
     NoRaces,
     /// There is a race that is neither accepted nor handled.
@@ -240,7 +240,7 @@ pub enum Verdict {
 #[derive(Debug, Clone, Serialize)]
 pub struct Report {
     /// What the run has shown.
-    pub verdict: Verdict,
+    pub verdict: RaceVerdict,
     /// How the reads were judged.
     pub design: Design,
     /// Which answers the application got.

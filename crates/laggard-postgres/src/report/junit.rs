@@ -3,7 +3,7 @@
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 
 use super::{
-    entries::{NotJudged, Race, Report, Verdict},
+    entries::{NotJudged, Race, RaceVerdict, Report},
     text::shorten,
 };
 use crate::sql::Frame;
@@ -33,7 +33,7 @@ impl Report {
 
     fn conclusion_case(&self) -> TestCase {
         let mut status = TestCaseStatus::success();
-        if !matches!(self.verdict, Verdict::Races | Verdict::NoRaces) {
+        if !matches!(self.verdict, RaceVerdict::Races | RaceVerdict::NoRaces) {
             status = TestCaseStatus::non_success(NonSuccessKind::Error);
             status.set_description(self.to_string());
         }

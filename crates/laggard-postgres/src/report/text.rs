@@ -8,7 +8,7 @@ use std::{
 use laggard_support::text::is_unsafe_to_show;
 
 use super::{
-    entries::{MissedWrite, Need, NotJudged, Race, Report, Verdict},
+    entries::{MissedWrite, Need, NotJudged, Race, RaceVerdict, Report},
     warning::times,
 };
 use crate::{results::Difference, sql::Frame};
@@ -85,10 +85,10 @@ impl Report {
         };
         let is_sure = self.doubtful.is_empty() && self.not_judged.is_empty();
         let finding = match (self.verdict, failures) {
-            (Verdict::NoReads, _) => return NO_READS.to_owned(),
-            (Verdict::NoCommits, _) => return NO_COMMITS.to_owned(),
-            (Verdict::NothingJudged, _) => return NOTHING_JUDGED.to_owned(),
-            (Verdict::Incomplete, _) => "The check is incomplete".to_owned(),
+            (RaceVerdict::NoReads, _) => return NO_READS.to_owned(),
+            (RaceVerdict::NoCommits, _) => return NO_COMMITS.to_owned(),
+            (RaceVerdict::NothingJudged, _) => return NOTHING_JUDGED.to_owned(),
+            (RaceVerdict::Incomplete, _) => "The check is incomplete".to_owned(),
             (_, 0) if !self.has_replica() => {
                 return "The application sent no read to a replica. Which reads could move to one?"
                     .to_owned();

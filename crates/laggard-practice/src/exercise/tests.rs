@@ -1,4 +1,4 @@
-//! Tests of the reader. The verdicts and their words are stored in `tests/cases/exercises`.
+//! Tests of the reader. The verdicts and their words are stored in `tests/exercises/histories`.
 
 mod doubts;
 mod notations;

@@ -12,7 +12,7 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 
 use super::repeated_lines::{BackgroundPattern, RunLine, fold_repetitions};
-use crate::cli::verbosity::Verbosity;
+use crate::verbosity::Verbosity;
 
 const MIN_TIME_WIDTH: usize = 9;
 

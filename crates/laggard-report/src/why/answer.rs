@@ -15,28 +15,24 @@ use super::{
 };
 
 /// The answer to a question, with the results of its experiments.
-pub(crate) struct WhyAnswer {
+pub struct WhyAnswer {
     /// The result of a stage, which precedes the cause.
-    pub(super) opening: Vec<String>,
+    pub opening: Vec<String>,
     /// See [`details`](super::question::WhyQuestion::details).
     pub(super) details: Vec<Detail>,
     /// True if the question named no subject, so that the answer leaves the details out.
     pub(super) is_brief: bool,
     pub(super) scope: FixScope,
-    pub(crate) findings: DiagnosisResult,
-    pub(super) explanation: Explanation,
+    pub findings: DiagnosisResult,
+    pub explanation: Explanation,
     /// How the run fits a consistency model although it breaks a session guarantee.
     pub(super) fitting_model: Option<String>,
     /// See [`lasting`](super::question::WhyQuestion::lasting).
-    pub(super) lasting: Option<String>,
+    pub lasting: Option<String>,
 }
 
 impl WhyAnswer {
-    pub(crate) fn of(
-        timeline: &mut Timeline,
-        what: &str,
-        scope: FixScope,
-    ) -> Result<Self, WhyError> {
+    pub fn of(timeline: &mut Timeline, what: &str, scope: FixScope) -> Result<Self, WhyError> {
         // The question may rewind the run, which hides its later operations.
         let simplifications = laggard_explain::simplification_lines(timeline);
         let fitting_model = match scope {
@@ -88,7 +84,7 @@ impl WhyAnswer {
 
     /// Explains the result of a stage, and rewinds `timeline` to its failure. Returns `None` if a call
     /// of the program has failed.
-    pub(super) fn of_stage(result: &StageResult, timeline: &mut Timeline) -> Option<Self> {
+    pub fn of_stage(result: &StageResult, timeline: &mut Timeline) -> Option<Self> {
         if timeline.simulation().program_failure().is_some() {
             return None;
         }
@@ -125,12 +121,11 @@ impl WhyAnswer {
     }
 
     /// Returns true if the question was about the worst problem, and the run has none.
-    pub(crate) fn finds_nothing(&self) -> bool {
+    pub fn finds_nothing(&self) -> bool {
         self.is_brief && self.explanation.subject.is_none() && self.opening.is_empty()
     }
 
     /// Returns the kind of the anomaly that is explained, if the subject is one.
-    #[cfg(feature = "native")]
     pub(crate) fn anomaly_kind(&self) -> Option<laggard_run::check::AnomalyKind> {
         match &self.explanation.subject {
             Some(DiagnosisSubject::Anomaly(anomaly)) => Some(anomaly.kind),
@@ -139,7 +134,7 @@ impl WhyAnswer {
     }
 
     /// Returns the whole answer as sentences, without any layout.
-    pub(super) fn sentences(&self) -> Vec<String> {
+    pub fn sentences(&self) -> Vec<String> {
         let mut sentences = self.opening.clone();
         sentences.extend(self.details.iter().flat_map(Detail::sentences));
         sentences.extend_from_slice(&self.explanation.lines);

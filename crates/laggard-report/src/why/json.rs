@@ -26,7 +26,7 @@ use call::CallJson;
 const SCHEMA: &str = "laggard-why/5";
 
 #[derive(Serialize)]
-pub(super) struct WhyJson<'a> {
+pub struct WhyJson<'a> {
     /// The name and the version of this format.
     schema: &'static str,
     /// The argument `WHAT`, which is empty for the worst problem.
@@ -79,7 +79,7 @@ impl<'a> LineJson<'a> {
 }
 
 impl<'a> WhyJson<'a> {
-    pub(super) fn with_cause(mut self, cause: Option<&'a Cause>) -> Self {
+    pub fn with_cause(mut self, cause: Option<&'a Cause>) -> Self {
         self.cause = cause.map(|cause| CauseJson {
             answer: cause.answer.sentences(),
             lines: cause.lines.iter().map(LineJson::new).collect(),
@@ -89,7 +89,7 @@ impl<'a> WhyJson<'a> {
         self
     }
 
-    pub(super) fn with_calls(mut self, calls: &'a [NotableCall], names: &DisplayNames) -> Self {
+    pub fn with_calls(mut self, calls: &'a [NotableCall], names: &DisplayNames) -> Self {
         self.calls = calls
             .iter()
             .map(|call| CallJson::new(call, names))
@@ -97,7 +97,7 @@ impl<'a> WhyJson<'a> {
         self
     }
 
-    pub(super) fn new(
+    pub fn new(
         about: &'a str,
         timeline: &Timeline,
         findings: &'a DiagnosisResult,

@@ -19,7 +19,7 @@ use laggard_run::{
 use laggard_sim::{
     CacheId, KeyId, OperationId, OperationOutcome, Simulation, WriteId, data::VersionName,
 };
-use laggard_term::shell::shell_quote;
+use laggard_support::shell::shell_quote;
 use thiserror::Error;
 
 /// An error names at most this many keys.
@@ -59,7 +59,7 @@ impl Detail {
 
 /// Why the argument `WHAT` names nothing that can be explained.
 #[derive(Debug, Error)]
-pub(crate) enum QuestionError {
+pub enum QuestionError {
     #[error("no read has ended by that time\nhelp: choose a later time with --at")]
     NothingRead,
     #[error(

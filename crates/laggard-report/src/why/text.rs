@@ -9,10 +9,10 @@ use laggard_explain::{
 };
 use laggard_run::Timeline;
 use laggard_sim::DisplayNames;
-use laggard_term::paint::{wrap, wrap_indented, wrap_parts};
+use laggard_support::text_layout::{wrap, wrap_indented, wrap_parts};
 
 use super::{FixScope, answer::WhyAnswer, question::Detail};
-use crate::cli::fix_list::{change_list, fix_list, wrapped};
+use crate::fix_list::{change_list, fix_list, wrapped};
 
 /// The columns to which the cause is wrapped.
 const WIDTH: u16 = 80;
@@ -21,7 +21,7 @@ const MIN_TIME_WIDTH: usize = 7;
 
 impl WhyAnswer {
     /// Returns the answer for a terminal. `options` are printed before those of each fix.
-    pub(crate) fn text(&self, timeline: &Timeline, options: &[String]) -> String {
+    pub fn text(&self, timeline: &Timeline, options: &[String]) -> String {
         let simulation = timeline.simulation();
         let mut text = String::new();
         for paragraph in &self.opening {

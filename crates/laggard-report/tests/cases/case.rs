@@ -2,9 +2,9 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard::cli::{RunText, Verbosity, run_text};
 use laggard_explain::Narrator;
 use laggard_preset::problem::RenderStyle;
+use laggard_report::{RunText, Verbosity, run_text};
 use laggard_run::Outcome;
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_testkit::sample;

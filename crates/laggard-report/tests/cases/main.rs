@@ -1,11 +1,10 @@
-//! Plays every case in this folder and every built-in preset, and compares what the program says
-//! about each with its stored output. `README.md` in this folder explains how to add a case.
+//! Plays every case in `tests/cases` of the repository and every built-in preset, and compares what the
+//! program says about each with its stored output. `tests/cases/README.md` explains how to add a case.
 
 mod case;
-mod exercise;
 mod marks;
+mod output;
 mod stand_ins;
-mod transcript;
 
 use std::{
     collections::BTreeSet,
@@ -14,10 +13,11 @@ use std::{
     process::ExitCode,
 };
 
-use case::Case;
-use laggard::cli::Verbosity;
+use laggard_report::Verbosity;
 use laggard_testkit::{preset_names, preset_text, repository};
 use libtest_mimic::{Arguments, Failed, Trial};
+
+use case::Case;
 
 fn main() -> ExitCode {
     let mut cases: Vec<Case> = preset_names()
@@ -28,14 +28,7 @@ fn main() -> ExitCode {
         cases.push(Case::new(name_of(&path), text));
     }
 
-    let mut exercises = files_ending_in("txt");
-    let is_in = |path: &Path, folder| path.starts_with(cases_folder().join(folder));
-    exercises.retain(|path| is_in(path, "exercises") || is_in(path, "clocks"));
-
-    let names = cases.iter().map(|case| case.name.clone());
-    let names = names
-        .chain(exercises.iter().map(|path| name_of(path)))
-        .collect();
+    let names = cases.iter().map(|case| case.name.clone()).collect();
     let mut trials = vec![Trial::test("every_stored_output_has_a_case", move || {
         check_no_orphans(&names)
     })];
@@ -49,17 +42,6 @@ fn main() -> ExitCode {
     }));
     for case in cases {
         trials.push(Trial::test(case.name.clone(), move || check(&case)));
-    }
-    for path in exercises {
-        let check = if is_in(&path, "clocks") {
-            exercise::check_clocks
-        } else {
-            exercise::check
-        };
-        trials.push(Trial::test(name_of(&path), move || {
-            compare_with_stored(&name_of(&path), &check(&path));
-            Ok(())
-        }));
     }
 
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
@@ -75,12 +57,12 @@ fn fail_if_any(problems: &[String]) -> Result<(), Failed> {
 /// Checks the case's own rule first, so that accepting new output cannot hide a broken rule.
 fn check(case: &Case) -> Result<(), Failed> {
     let scenario = case.parse()?;
-    let run = laggard::cli::run_text(&scenario, scenario.seed, Verbosity::Normal);
+    let run = laggard_report::run_text(&scenario, scenario.seed, Verbosity::Normal);
     case.check_rule(&scenario, &run)?;
     case.check_messages(&scenario)?;
     case.check_categories(&scenario)?;
 
-    let output = transcript::of(case, run);
+    let output = output::of(case, run);
     case.check_words(&output)?;
     compare_with_stored(&case.name, &output);
     Ok(())

@@ -4,12 +4,11 @@
 
 use std::{collections::BTreeSet, fmt::Display};
 
-use laggard::cli::{FixScope, RunText, why_text, why_with_seeds_text};
 use laggard_explain::{
     cause::{Cause, CauseDepth},
     diagnosis::DiagnosisSubject,
 };
-use laggard_live::paused_snapshot;
+use laggard_report::{FixScope, ManyRuns, RunText, why_text};
 use laggard_run::{
     Timeline,
     check::{AnomalyCount, AnomalyKind},
@@ -17,6 +16,7 @@ use laggard_run::{
 use laggard_search::sweep::SeedRange;
 use laggard_sim::{KeyId, RunPosition, SimTime, action::SessionGuarantee, units::parse_duration};
 use laggard_testkit::UnlessHalted as _;
+use laggard_view::paused_snapshot;
 
 use crate::case::Case;
 
@@ -93,7 +93,8 @@ pub(crate) fn of(case: &Case, run: RunText) -> String {
             let last = count.parse().expect("a number of seeds");
             let seeds = SeedRange { first: 1, last };
             timeline.seek(end);
-            let text = text_or_error(why_with_seeds_text(&timeline, seeds, scope));
+            let runs = ManyRuns::on_one_thread(seeds, scope);
+            let text = text_or_error(runs.text(&mut timeline.copy(None), ""));
             let title = format!("laggard why{option} --seeds 1..{last}");
             sections.push(section(&title, &text));
         }

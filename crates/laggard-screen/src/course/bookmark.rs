@@ -15,7 +15,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use laggard_live::{ServerInfo, Snapshot};
+use laggard_session::ServerInfo;
 use laggard_sim::scenario::{Scenario, ScriptStep};
 use laggard_support::{
     files::{WriteMode, read_text, state_folder, write_whole_file},
@@ -23,6 +23,7 @@ use laggard_support::{
     process_id,
 };
 use laggard_term::platform::has_exited;
+use laggard_view::Snapshot;
 use serde::{Deserialize, Serialize};
 
 use crate::presets::{builtin_text, find_preset};

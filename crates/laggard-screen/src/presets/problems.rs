@@ -1,22 +1,9 @@
 //! The practice problems that come with the program.
 
+use laggard_builtins::PROBLEMS;
 use laggard_practice::{Problem, ProblemError, read_problems};
 use laggard_preset::migrations::{ProblemHistory, StoredVersion};
 use laggard_sim::scenario::Scenario;
-
-macro_rules! problems {
-    ($($name:literal)*) => {
-        /// The problems of each built-in lesson, by its short name.
-        const PROBLEMS: &[(&str, &str)] =
-            &[$(($name, include_str!(concat!("../../presets/problems/", $name, ".yaml")))),*];
-    };
-}
-
-problems! {
-    "why" "replicas" "lag" "copies" "quorum" "sessions" "conflicts"
-    "read-replicas" "monotonic" "timeouts" "cap" "histories" "redis" "cassandra" "dynamo" "consensus"
-    "clocks" "merging" "levels" "retries" "gossip" "caches" "ring"
-}
 
 /// Returns the problems of a lesson, both its own and the built-in ones that it names.
 ///

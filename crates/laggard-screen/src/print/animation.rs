@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
-use laggard_live::long_wait;
 use laggard_run::RunReport;
+use laggard_session::long_wait;
 use laggard_sim::{RunPosition, SimDuration, SimTime};
 use laggard_term::theme::{Theme, UNICODE};
 use ratatui::{buffer::Buffer, layout::Size};
@@ -34,35 +34,35 @@ const FINAL_PAUSE: Duration = Duration::from_secs(3);
 
 /// The plan of one frame.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Cue<'a> {
+pub struct Cue<'a> {
     moment: Moment,
     /// The time since the animation began.
-    pub(crate) at: Duration,
+    pub at: Duration,
     /// The sentence of the script at this moment, if it has one.
-    pub(crate) caption: Option<&'a str>,
+    pub caption: Option<&'a str>,
     /// The number of frames since the last one that no animation may lack, or 0 for such a frame.
-    pub(crate) tick: u64,
+    pub tick: u64,
 }
 
 /// The frames of a part of a run.
 #[derive(Debug)]
-pub(crate) struct Storyboard<'a> {
+pub struct Storyboard<'a> {
     report: &'a RunReport,
-    pub(crate) cues: Vec<Cue<'a>>,
+    pub cues: Vec<Cue<'a>>,
     /// The time at which the next frame can begin.
     clock: Duration,
 }
 
 /// The part of a run would play for more than an hour.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct TooLong {
+pub struct TooLong {
     /// The time of the run at which that hour ends.
-    pub(crate) reaches: SimTime,
+    pub reaches: SimTime,
 }
 
 impl<'a> Storyboard<'a> {
     /// Plans a frame for each sentence from `start` to `end`, and regular frames between them.
-    pub(crate) fn of(report: &'a RunReport, start: SimTime, end: SimTime) -> Result<Self, TooLong> {
+    pub fn of(report: &'a RunReport, start: SimTime, end: SimTime) -> Result<Self, TooLong> {
         let mut board = Self {
             report,
             cues: Vec::new(),
@@ -116,7 +116,7 @@ impl<'a> Storyboard<'a> {
     }
 
     /// Returns the duration of the animation.
-    pub(crate) fn length(&self) -> Duration {
+    pub fn length(&self) -> Duration {
         self.clock + FINAL_PAUSE
     }
 
@@ -145,7 +145,7 @@ fn silent(time: SimTime) -> Moment {
 
 /// Draws the frames of a [`Storyboard`], in their order.
 #[derive(Debug)]
-pub(crate) struct Projector<'a> {
+pub struct Projector<'a> {
     replay: Replay<'a>,
     /// All frames share one `Ui`, so that each value keeps its colour.
     ui: Ui,
@@ -155,13 +155,13 @@ pub(crate) struct Projector<'a> {
 }
 
 #[derive(Debug)]
-pub(crate) struct Frame {
-    pub(crate) buffer: Buffer,
-    pub(crate) converged: bool,
+pub struct Frame {
+    pub buffer: Buffer,
+    pub converged: bool,
 }
 
 impl<'a> Projector<'a> {
-    pub(crate) fn new(replay: Replay<'a>, theme: Theme, size: Size, view: Option<View>) -> Self {
+    pub fn new(replay: Replay<'a>, theme: Theme, size: Size, view: Option<View>) -> Self {
         Self {
             replay,
             ui: Ui::new(theme, &UNICODE),
@@ -170,7 +170,7 @@ impl<'a> Projector<'a> {
         }
     }
 
-    pub(crate) fn draw(&mut self, cue: &Cue<'_>) -> Frame {
+    pub fn draw(&mut self, cue: &Cue<'_>) -> Frame {
         let snapshot = self.replay.snapshot(cue.moment);
         let asked_for = shows_diagram(&snapshot).then_some(View::Timeline);
         self.ui.view = self.view.or(asked_for).unwrap_or(View::Replicas);

@@ -4,9 +4,9 @@ use laggard_explain::{
     Narrator,
     sentences::{list_text, name_list},
 };
-use laggard_live::Snapshot;
 use laggard_sim::scenario::Drawing;
 use laggard_support::text::{join, pluralize};
+use laggard_view::Snapshot;
 use laggard_widgets::drawings::operation_sentences;
 
 use crate::tui::{

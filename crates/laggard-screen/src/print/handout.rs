@@ -26,9 +26,9 @@ mod sheet;
 mod spoilers;
 
 pub use content::{HandoutContent, PresetReference};
-pub(crate) use exam::{Exam, ExamCase, ExamProblem};
+pub use exam::{Exam, ExamCase, ExamProblem};
 pub use markup::Markup;
-pub(crate) use moodle::{moodle_files, moodle_xml};
+pub use moodle::{moodle_files, moodle_xml};
 pub use page::page;
-pub(crate) use quiz::{QuizCategory, distinct_cases};
+pub use quiz::{QuizCategory, distinct_cases};
 pub use sheet::{answers, handout};

@@ -4,11 +4,11 @@
 #[cfg(feature = "native")]
 mod on_page;
 
-use laggard_live::{Snapshot, diagram::DiagramPart};
 use laggard_sim::{KeyId, scenario::Drawing};
 use laggard_term::theme::{Theme, UNICODE};
+use laggard_view::{Snapshot, diagram::DiagramPart};
 use laggard_widgets::{
-    diagram::{Figure, FigureRoom, Timeline, TooNarrow, trimmed},
+    diagram::{DiagramFigure, FigureRoom, TimelineState, TooNarrow, trimmed},
     spacing::row_if,
 };
 use ratatui::{buffer::Buffer, layout::Size};
@@ -29,7 +29,7 @@ const ROOMY_HEIGHT: u16 = 16;
 
 /// What a figure shows.
 #[derive(Clone, Copy)]
-pub(crate) enum Subject<'a> {
+pub enum Subject<'a> {
     /// A tab, in its usual size if the room allows that.
     Tab(View),
     /// A tab that fills the room.
@@ -40,22 +40,22 @@ pub(crate) enum Subject<'a> {
 
 /// A figure that is no larger than its content.
 #[derive(Debug)]
-pub(crate) struct Illustration {
-    pub(crate) buffer: Buffer,
+pub struct Illustration {
+    pub buffer: Buffer,
     /// Its content in sentences.
-    pub(crate) description: String,
+    pub description: String,
 }
 
 /// Draws figures in one theme.
 #[derive(Debug)]
-pub(crate) struct Illustrator {
+pub struct Illustrator {
     ui: Ui,
     /// True if only the characters of the pictures are kept, without their styles.
     is_plain: bool,
 }
 
 impl Illustrator {
-    pub(crate) fn new(theme: Theme) -> Self {
+    pub fn new(theme: Theme) -> Self {
         let mut ui = Ui::new(theme, &UNICODE);
         ui.is_export = true;
         Self {
@@ -68,8 +68,8 @@ impl Illustrator {
     ///
     /// # Errors
     ///
-    /// Fails like [`Figure::draw`].
-    pub(crate) fn figure(
+    /// Fails like [`DiagramFigure::draw`].
+    pub fn figure(
         &mut self,
         snapshot: &Snapshot,
         subject: Subject<'_>,
@@ -92,7 +92,7 @@ impl Illustrator {
 
         let (mut buffer, description) = match subject {
             Subject::Diagram(part) => {
-                let figure = Figure::draw(part, snapshot, self.ui.styles(), inner)?;
+                let figure = DiagramFigure::draw(part, snapshot, self.ui.styles(), inner)?;
                 let change = figure.layout.row_before_new_settings(snapshot);
                 around.first_settings = change.map(|row| snapshot.before_row(row));
                 around.corner = times(snapshot, part);
@@ -138,10 +138,10 @@ impl Illustrator {
 }
 
 /// Returns true if the script asks for the message diagram, and the run has one.
-pub(crate) fn shows_diagram(snapshot: &Snapshot) -> bool {
+pub fn shows_diagram(snapshot: &Snapshot) -> bool {
     snapshot.comparison.is_none()
         && snapshot.drawing().is_diagram()
-        && Timeline::has_diagram(snapshot, PAGE_WIDTH)
+        && TimelineState::has_diagram(snapshot, PAGE_WIDTH)
 }
 
 /// Returns the size of the Replicas tab in a figure.

@@ -3,16 +3,16 @@
 
 use std::sync::Arc;
 
-use laggard_live::{Snapshot, SnapshotSeries, StepFocus, paused_comparison};
 use laggard_run::{RunReport, Timeline, script::LessonPrompt};
 use laggard_sim::{KeyId, RunPosition, scenario::Drawing};
+use laggard_view::{Snapshot, SnapshotSeries, StepFocus, paused_comparison};
 
 /// A point of a run, with the sentence or question that the script says there.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Moment {
-    pub(crate) position: RunPosition,
+pub struct Moment {
+    pub position: RunPosition,
     /// The index of the step that speaks.
-    pub(crate) step: Option<usize>,
+    pub step: Option<usize>,
 }
 
 impl Moment {
@@ -32,7 +32,7 @@ impl Moment {
     }
 
     /// Returns the moment of each sentence and question, in order.
-    pub(crate) fn of_sentences(report: &RunReport) -> impl Iterator<Item = Self> {
+    pub fn of_sentences(report: &RunReport) -> impl Iterator<Item = Self> {
         let script = &report.timeline.simulation().scenario().script;
         let steps = report.step_positions.iter().enumerate();
         let spoken = steps.filter(|(step, _)| script[*step].prompt().is_some());
@@ -45,7 +45,7 @@ impl Moment {
 
 /// A replay, which moves only forward.
 #[derive(Debug)]
-pub(crate) struct Replay<'a> {
+pub struct Replay<'a> {
     report: &'a RunReport,
     timeline: Timeline,
     snapshots: SnapshotSeries,
@@ -54,7 +54,7 @@ pub(crate) struct Replay<'a> {
 }
 
 impl<'a> Replay<'a> {
-    pub(crate) fn new(report: &'a RunReport, chosen_key: Option<KeyId>) -> Self {
+    pub fn new(report: &'a RunReport, chosen_key: Option<KeyId>) -> Self {
         Self {
             report,
             timeline: report.timeline.restarted(),
@@ -64,7 +64,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Goes to `position`, and returns the moment there.
-    pub(crate) fn go_to(&mut self, position: RunPosition) -> Moment {
+    pub fn go_to(&mut self, position: RunPosition) -> Moment {
         self.timeline.replay_to(&self.report.timeline, position);
         Moment::at(self.timeline.position(), self.report)
     }
@@ -101,7 +101,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Works like [`Self::snapshot`], and adds the other run if the sentence compares two.
-    pub(crate) fn snapshot_with_comparison(&mut self, moment: Moment) -> Snapshot {
+    pub fn snapshot_with_comparison(&mut self, moment: Moment) -> Snapshot {
         let mut snapshot = self.snapshot(moment);
         let focus = moment.step.and(snapshot.script.focus.as_ref());
         if let Some(change) = focus.and_then(|focus| focus.comparison.clone()) {

@@ -21,16 +21,16 @@ mod lesson;
 mod links;
 mod mouse;
 mod panel_pause;
+mod phrase_entry;
 mod search;
 mod settings;
 mod snapshot;
 mod time;
 mod typed_line;
 mod typing;
-mod wish;
 
-use laggard_live::Snapshot;
 use laggard_sim::action::KeyOperation;
+use laggard_view::Snapshot;
 
 pub(crate) use typed_line::LineMeaning;
 

@@ -1,12 +1,11 @@
-//! Connects the laboratory to the event loop. A frame is drawn only when something has changed,
+//! Connects the session to the event loop. A frame is drawn only when something has changed,
 //! and a timer runs only while something moves or a file is watched.
 
 use std::{io, ops::ControlFlow, path::PathBuf, sync::Arc, time::Duration};
 
 use laggard_game::{GameChoice, GameSession};
-use laggard_live::{
-    ActorHandle, JournalFolder, LaboratoryRequest, PauseKind, Snapshot,
-    class::participants::ClassState, sentences::Refusal,
+use laggard_session::{
+    ActorHandle, JournalFolder, SessionRequest, class::participants::ClassState,
 };
 use laggard_sim::protocol::program::NotForPrograms;
 use laggard_support::files::state_folder;
@@ -23,6 +22,7 @@ use laggard_term::{
     screen::Screen,
     theme::{Glyphs, Theme},
 };
+use laggard_view::{PauseKind, Snapshot, sentences::Refusal};
 use ratatui::layout::Size;
 use tokio::{
     sync::watch,
@@ -55,7 +55,7 @@ const MAX_PROGRAM_WAIT: Duration = Duration::from_millis(400);
 
 /// Runs the screen until the user quits, and then saves what is unsaved. The game follows, if the
 /// user has left for it.
-pub(crate) async fn run(
+pub async fn run(
     terminal: &mut Terminal,
     ui: Ui,
     actor: ActorHandle,
@@ -83,7 +83,7 @@ pub(crate) async fn run(
     let mut ending = Ending::after_saving(status, app.saver.unsaved(&app.ui));
 
     // Pausing first lets the journal record the exact time at which the session ended.
-    send(&app.actor, LaboratoryRequest::Pause);
+    send(&app.actor, SessionRequest::Pause);
     wait_for_actor(app.actor.append_journal(), &app.shown, &mut app.ui).await;
     wait_for_actor(app.actor.fresh_snapshot(), &app.shown, &mut app.ui).await;
     if let Some(failure) = &app.actor.snapshots.borrow().session.journal_failure {
@@ -485,7 +485,7 @@ fn record(
     }
 }
 
-fn send(actor: &ActorHandle, request: LaboratoryRequest) {
+fn send(actor: &ActorHandle, request: SessionRequest) {
     // `App::advance` notices if the actor is gone.
     let _ = actor.requests.send(request);
 }
@@ -506,7 +506,7 @@ fn panic_if_requested(key: KeyEvent) {
 pub(super) fn respond(ui: &mut Ui, input: UserInput, snapshot: &Snapshot) -> Vec<Effect> {
     let mut effects = Vec::new();
     if matches!(snapshot.clock.pause(), Some(PauseKind::Countdown { .. })) {
-        effects.push(Effect::Request(LaboratoryRequest::RestartCountdown));
+        effects.push(Effect::Request(SessionRequest::RestartCountdown));
     }
     effects.extend(match input {
         UserInput::Key(key) => on_key(ui, key, snapshot),
@@ -534,7 +534,7 @@ fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Effect> {
     let layer = ui.layer();
     let action = lookup(layer, key);
     if snapshot.session.replay_status.is_some() && action != Some(Action::Quit) {
-        return vec![Effect::Request(LaboratoryRequest::CancelReplay)];
+        return vec![Effect::Request(SessionRequest::CancelReplay)];
     }
     if let Some(action) = action {
         if ui

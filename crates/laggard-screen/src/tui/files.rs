@@ -1,8 +1,8 @@
 //! The files of a session on the screen: what the user saves or has yet to save, the journal from
 //! which a session resumes, the answers to a homework, and a preset that is watched for changes.
 
-pub(crate) mod homework;
+pub mod homework;
 pub(super) mod resume;
-pub(crate) mod save;
-pub(crate) mod unsaved;
+pub mod save;
+pub mod unsaved;
 pub mod watch;

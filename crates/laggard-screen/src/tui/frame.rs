@@ -1,4 +1,4 @@
-//! One frame of the laboratory. [`draw`] divides it among these parts, from the top down:
+//! One frame of the session. [`draw`] divides it among these parts, from the top down:
 //!
 //! ```text
 //! header     the title, the tab_bar, the clock and the rules of the cluster
@@ -16,7 +16,7 @@ pub(super) mod coach;
 mod drag;
 pub mod draw;
 pub(crate) mod export;
-pub(crate) mod figure;
+pub mod figure;
 mod footer;
 pub(super) mod header;
 pub(super) mod key_line;

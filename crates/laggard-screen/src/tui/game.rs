@@ -22,7 +22,7 @@ mod text;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use app::run;
+pub use app::run;
 pub use lines::{on_line, page_text};
 pub use progress_file::ProgressFile;
 pub use state::{GameClass, GameScreen};

@@ -22,7 +22,7 @@ use crate::{
 impl Ui {
     /// Opens the list of all presets, with the reason why the requested one did not open.
     #[must_use]
-    pub(crate) fn with_preset_list(mut self, reason: &str) -> Self {
+    pub fn with_preset_list(mut self, reason: &str) -> Self {
         self.open_list(ListKind::Preset, preset_entries(|_| true));
         self.status.refuse(reason.to_owned());
         self
@@ -30,7 +30,7 @@ impl Ui {
 
     /// Opens the menu of the course that `bookmark` belongs to.
     #[must_use]
-    pub(crate) fn with_lesson_menu(mut self, bookmark: &Bookmark) -> Self {
+    pub fn with_lesson_menu(mut self, bookmark: &Bookmark) -> Self {
         let mut entries = vec![bookmark_entry(bookmark)];
         for (index, lesson) in bookmark.course.iter().enumerate() {
             if let Some(part) = Part::of(lesson, &bookmark.course)

@@ -1,4 +1,4 @@
-//! The laboratory as lines of text, for screen readers and pipes. Each typed line is answered in
+//! The session as lines of text, for screen readers and pipes. Each typed line is answered in
 //! plain sentences. Time passes only when a line asks for it, so the same input always gives the
 //! same output.
 //!
@@ -22,9 +22,9 @@ mod state;
 
 use std::{ops::ControlFlow, path::Path};
 
-use laggard_live::{Snapshot, sentences::Headline};
 use laggard_sim::NodeId;
 use laggard_support::text::pluralize;
+use laggard_view::{Snapshot, sentences::Headline};
 
 use super::{
     act::LineMeaning,
@@ -45,7 +45,7 @@ const MAX_LINE_LENGTH: usize = 4_096;
 impl Repl {
     /// Names the preset and the file of `--program`, for the commands that the session prints.
     #[must_use]
-    pub(crate) fn with_program(mut self, preset: &str, file: &Path) -> Self {
+    pub fn with_program(mut self, preset: &str, file: &Path) -> Self {
         self.ui = self.ui.with_preset(preset);
         self.ui.options.program = Some(file.to_owned());
         self

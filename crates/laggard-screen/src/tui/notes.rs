@@ -3,13 +3,12 @@
 
 use std::{io, ops::ControlFlow, time::Duration};
 
-use laggard_live::class::speaker_notes::{NotesRow, speaker_notes};
+use laggard_session::class::speaker_notes::{NotesRow, speaker_notes};
 use laggard_sim::scenario::Scenario;
-use laggard_support::text::clip;
+use laggard_support::{text::clip, text_layout::wrap};
 use laggard_term::{
     event_loop::{Application, Terminal, UserInput},
     guard::TerminalGone,
-    paint::wrap,
     platform::events::{KeyCode, KeyModifiers},
     queries::Queries,
     screen::Screen,

@@ -7,7 +7,6 @@ use std::{
     sync::{Arc, LazyLock, OnceLock},
 };
 
-use laggard_live::{Snapshot, paused_snapshot};
 use laggard_preset::{
     file::Citation,
     terms::{GlossaryTerm, TERMS},
@@ -15,6 +14,7 @@ use laggard_preset::{
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{KeyId, Simulation, scenario::Scenario};
 use laggard_support::text::{join, pluralize};
+use laggard_view::{Snapshot, paused_snapshot};
 
 use super::word_search::{MatchRank, Query, SearchWords};
 use crate::{
@@ -39,7 +39,7 @@ const GROUPS: [(&str, &str); 9] = [
 ];
 
 /// Every built-in preset, in the order in which to learn them.
-pub(crate) static PRESETS: LazyLock<Vec<SearchablePreset>> = LazyLock::new(|| {
+pub static PRESETS: LazyLock<Vec<SearchablePreset>> = LazyLock::new(|| {
     builtin_presets()
         .map(|(name, title)| SearchablePreset {
             name,
@@ -52,9 +52,9 @@ pub(crate) static PRESETS: LazyLock<Vec<SearchablePreset>> = LazyLock::new(|| {
 
 /// A built-in preset. Its words and its picture are computed on first use.
 #[derive(Debug)]
-pub(crate) struct SearchablePreset {
-    pub(crate) name: &'static str,
-    pub(crate) title: String,
+pub struct SearchablePreset {
+    pub name: &'static str,
+    pub title: String,
     words: OnceLock<SearchWords>,
     picture: OnceLock<Snapshot>,
 }
@@ -64,18 +64,18 @@ impl SearchablePreset {
         PRESETS.iter().find(|preset| preset.name == name)
     }
 
-    pub(crate) fn match_rank(&self, query: &Query) -> Option<MatchRank> {
+    pub fn match_rank(&self, query: &Query) -> Option<MatchRank> {
         self.words.get_or_init(|| self.read_words()).rank(query)
     }
 
     /// Returns the published examples that the preset retells.
-    pub(crate) fn citations(&self) -> Vec<Citation> {
+    pub fn citations(&self) -> Vec<Citation> {
         Citation::all_in(builtin_text(self.name).unwrap_or_default())
     }
 
     /// Returns the citations that have all words of `query`.
     #[cfg(feature = "native")]
-    pub(crate) fn citations_matching(&self, query: &Query) -> Vec<Citation> {
+    pub fn citations_matching(&self, query: &Query) -> Vec<Citation> {
         let mut citations = self.citations();
         citations.retain(|citation| is_cited(citation, query) && !query.text().is_empty());
         citations
@@ -168,7 +168,7 @@ impl SearchablePreset {
 
 /// Returns true if the citation has all words of `query`.
 #[cfg(feature = "native")]
-pub(crate) fn is_cited(citation: &Citation, query: &Query) -> bool {
+pub fn is_cited(citation: &Citation, query: &Query) -> bool {
     let words = SearchWords::default().with_keywords([&*keywords_of(citation)]);
     words.rank(query).is_some()
 }
@@ -180,7 +180,7 @@ fn keywords_of(citation: &Citation) -> String {
 }
 
 /// Returns the heading of the group that begins with this preset, if one does.
-pub(crate) fn heading_before(preset: &str) -> Option<String> {
+pub fn heading_before(preset: &str) -> Option<String> {
     if let Some((_, heading)) = GROUPS.iter().find(|(first, _)| *first == preset) {
         return Some((*heading).to_owned());
     }

@@ -84,22 +84,21 @@ pub(super) use changed_settings::{ChangedSetting, ChangedSettings};
 pub(super) use command_plan::{CommandPlan, next_removal, next_write, operation_text};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, key_source, refusal, request_from_key};
-pub(crate) use exercise::Assignment;
+pub use exercise::Assignment;
 pub(super) use exercise::Exercise;
 use explanation::ExplanationState;
 pub(super) use filter_list::{FilterList, MAX_FILTER_LENGTH};
 pub(super) use footer_height::{FooterHeight, FooterSpace};
-use inactive_runs::{InactiveRun, InactiveRuns};
 use laggard_explain::diagnosis::DiagnosisSubject;
-use laggard_live::{
-    ClockState, KeyAtReplica, LaboratoryRequest, Snapshot, StepFocus,
-    class::participants::Classroom, sentences::Refusal,
-};
+use laggard_session::{SessionRequest, class::participants::Classroom};
 use laggard_sim::{
     NodeId,
     scenario::{Drawing, Scenario},
 };
 use laggard_term::theme::{Glyphs, Styles, Theme};
+use laggard_view::{ClockState, KeyAtReplica, Snapshot, StepFocus, sentences::Refusal};
+
+use inactive_runs::{InactiveRun, InactiveRuns};
 pub use last_frame::LastFrame;
 pub(super) use last_frame::{SettingsLayout, item_at};
 pub(super) use list_contents::{
@@ -107,7 +106,7 @@ pub(super) use list_contents::{
 };
 pub(super) use list_entry::{ListChoice, ListEntry, Target, search};
 pub(super) use message_list::{FAULT_KEYS, message_entries, message_fault_entries, message_words};
-pub(super) use network_plan::Sides;
+pub(super) use network_plan::PlannedSides;
 pub use options::{Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
 use picture_throttle::PictureThrottle;
@@ -138,7 +137,7 @@ use crate::{course::lessons::LessonRule, link::RunLink};
 #[derive(Debug, Default)]
 pub struct Ui {
     pub(crate) selection: Selection,
-    pub(crate) status: StatusArea,
+    pub status: StatusArea,
     pub(crate) watch_notice: Option<WatchNotice>,
     pub(crate) frame: LastFrame,
     pub(crate) view: View,
@@ -164,7 +163,7 @@ pub struct Ui {
     /// The votes on all presets since the program started.
     pub(crate) vote_log: VoteLog,
     /// The participants with phones. This state is shared with the server.
-    pub(crate) class: Arc<Classroom>,
+    pub class: Arc<Classroom>,
     /// The name or path of the open preset, or `None` if it cannot be opened again by a name.
     pub(crate) preset: Option<String>,
     /// True if there is an earlier session that `:resume` can restore.
@@ -255,12 +254,12 @@ impl Ui {
         name: String,
         scenario: Scenario,
         snapshot: &Snapshot,
-    ) -> LaboratoryRequest {
+    ) -> SessionRequest {
         // Outside its exercise, the run of a problem would give the answer away.
         let request = if self.exercise.is_active() {
-            LaboratoryRequest::Load
+            SessionRequest::Load
         } else {
-            LaboratoryRequest::Open
+            SessionRequest::Open
         };
         self.remember_run(snapshot);
         self.reset();
@@ -370,12 +369,12 @@ impl Ui {
             })
     }
 
-    /// Returns the request that makes the laboratory's explanation match the panel, or `None` if it
+    /// Returns the request that makes the session's explanation match the panel, or `None` if it
     /// matches already.
-    pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<LaboratoryRequest> {
+    pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<SessionRequest> {
         if self.side_panel != SidePanel::Explanation {
             let is_explaining = snapshot.diagnosis.explained.is_some();
-            return is_explaining.then_some(LaboratoryRequest::Explain(None));
+            return is_explaining.then_some(SessionRequest::Explain(None));
         }
         let selected = self.explained(snapshot);
         let follows_latest = self.explanation.follows_latest;
@@ -384,9 +383,9 @@ impl Ui {
         {
             None
         } else if follows_latest {
-            Some(LaboratoryRequest::ExplainLatest(selected))
+            Some(SessionRequest::ExplainLatest(selected))
         } else {
-            Some(LaboratoryRequest::Explain(Some(selected)))
+            Some(SessionRequest::Explain(Some(selected)))
         }
     }
 

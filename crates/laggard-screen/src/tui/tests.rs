@@ -73,7 +73,6 @@ pub(crate) mod regions;
 mod rehearsal;
 mod ribbon_laws;
 mod ribbons;
-mod rows;
 mod script;
 mod search;
 mod sessions;
@@ -91,9 +90,9 @@ mod traffic;
 mod travel;
 mod truth;
 mod tutorial;
+mod typed_requests;
 mod verdicts;
 mod walk;
-mod wishes;
 mod zones;
 
 /// A named state of the screen. It is played only on demand, because playing all states is slow.

@@ -6,7 +6,7 @@ mod events;
 mod join;
 mod timeline;
 
-use laggard_live::Snapshot;
+use laggard_view::Snapshot;
 use ratatui::layout::Position;
 
 use super::{

@@ -15,7 +15,7 @@ const NUMBER_JOINT: char = '.';
 
 /// How well an entry matches a search. The best rank comes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum MatchRank {
+pub enum MatchRank {
     /// The search is a name, letter for letter.
     Literal,
     Name,
@@ -176,7 +176,7 @@ impl Phrase {
 
 /// What the user has typed.
 #[derive(Debug)]
-pub(crate) struct Query {
+pub struct Query {
     whole: Phrase,
     /// The [`spaced_stems`] of `whole`.
     stems: String,
@@ -187,7 +187,7 @@ pub(crate) struct Query {
 }
 
 impl Query {
-    pub(crate) fn new(text: &str) -> Self {
+    pub fn new(text: &str) -> Self {
         // The book writes an action as `:redo`.
         let name = text.strip_prefix(':').filter(|name| !name.is_empty());
         let whole = Phrase::new(name.unwrap_or(text));
@@ -341,7 +341,7 @@ impl SearchWords {
 }
 
 /// Returns the items that match `text`, the best first. Items of the same rank keep their order.
-pub(crate) fn ranked_matches<T>(
+pub fn ranked_matches<T>(
     items: impl IntoIterator<Item = T, IntoIter: Clone>,
     text: &str,
     rank: impl Fn(&T, &Query) -> Option<MatchRank>,

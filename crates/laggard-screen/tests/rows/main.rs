@@ -1,14 +1,17 @@
-//! Plays the examples in the folder `rows`. Each opens a preset, types keys and looks for words.
+//! Plays the examples in this folder. Each opens a preset, types keys and looks for words.
 //!
-//! `ROW=word cargo test --lib rows::` plays only the rows whose rule contains a word.
+//! `cargo test -p laggard-screen --test rows WORD` plays those whose file or rule contains a word.
 
-use std::{collections::BTreeMap, env, fs};
+use std::{collections::BTreeMap, fs, path::Path, process::ExitCode};
 
-use laggard_testkit::{repository, scenario};
+use laggard_preset::problem::RenderStyle;
+use laggard_screen::{
+    presets::builtin_text,
+    tui::driver::{Driver, input::parse},
+};
+use laggard_session::AutoPause;
+use libtest_mimic::{Arguments, Failed, Trial};
 use serde::Deserialize;
-
-use super::walk::{Input, Start, Verdict, Walker, parse, require};
-use crate::presets::builtin_presets;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -29,55 +32,64 @@ struct Step {
     counts: BTreeMap<String, usize>,
 }
 
-impl Row {
-    fn play(&self) -> Verdict {
-        let start = match builtin_presets().find(|(name, _)| *name == self.preset) {
-            Some((name, _)) => Start::built_in(name),
-            None => Start::new(scenario(&self.preset)),
-        };
-        let mut walker = Walker::new(start.open(), &[]);
-        for (number, step) in (1..).zip(&self.steps) {
-            walker.give_all(&parse(&step.keys));
-            walker.give(Input::Look);
-            let screen = walker.moment().expect("a frame").rows().join("\n");
-            let verdict = step.check(&screen);
-            verdict.map_err(|why| format!("step {number}: {why}\n{screen}"))?;
+fn main() -> ExitCode {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/rows");
+    let mut trials = Vec::new();
+    for entry in fs::read_dir(folder).expect("the folder") {
+        let path = entry.expect("an entry").path();
+        if path.extension() != Some("yaml".as_ref()) {
+            continue;
         }
-        require(!self.steps.is_empty(), || "it has no step".to_owned())
+        let subject = path.file_stem().expect("a name").display();
+        let read = serde_yaml::from_str::<Vec<Row>>(&fs::read_to_string(&path).expect("text"));
+        for row in read.unwrap_or_else(|error| panic!("{}: {error}", path.display())) {
+            trials.push(Trial::test(format!("{subject}/{}", row.rule), move || {
+                row.play()
+            }));
+        }
+    }
+    trials.sort_by(|one, other| one.name().cmp(other.name()));
+    libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
+}
+
+impl Row {
+    fn play(&self) -> Result<(), Failed> {
+        assert!(!self.steps.is_empty(), "it has no step");
+        let (name, text) = match builtin_text(&self.preset) {
+            Some(text) => (Some(&*self.preset), text),
+            None => (None, &*self.preset),
+        };
+        let scenario = laggard_preset::parse(name.unwrap_or("row"), text.as_bytes())
+            .map_err(|problems| problems.render(RenderStyle::Plain))?;
+        let mut driver = Driver::open(scenario, name, AutoPause::FirstWriteAndReads);
+        for (number, step) in (1..).zip(&self.steps) {
+            for input in parse(&step.keys) {
+                driver.perform(&input);
+            }
+            let screen = driver.look().join("\n");
+            if let Some(fault) = step.fault(&screen) {
+                return Err(format!("step {number}: {fault}\n{screen}").into());
+            }
+        }
+        Ok(())
     }
 }
 
 impl Step {
     /// Any run of blanks and line breaks counts as one blank, so that a sentence may wrap.
-    fn check(&self, screen: &str) -> Verdict {
+    fn fault(&self, screen: &str) -> Option<String> {
         let text = screen.split_whitespace().collect::<Vec<_>>().join(" ");
-        for words in &self.shows {
-            require(text.contains(words), || format!("no {words:?}"))?;
+        if let Some(words) = self.shows.iter().find(|words| !text.contains(*words)) {
+            return Some(format!("no {words:?}"));
         }
         let absent = self.lacks.iter().map(|words| (words, &0));
         for (words, wanted) in absent.chain(&self.counts) {
             let found = text.matches(words).count();
-            require(found == *wanted, || {
-                format!("{words:?}: {found}, and not {wanted}")
-            })?;
+            if found != *wanted {
+                return Some(format!("{words:?}: {found}, and not {wanted}"));
+            }
         }
         let checks = self.shows.len() + self.lacks.len() + self.counts.len();
-        require(checks > 0, || "it checks nothing".to_owned())
+        (checks == 0).then(|| "it checks nothing".to_owned())
     }
-}
-
-#[test]
-fn each_row_has_its_words_on_the_screen() {
-    let word = env::var("ROW").unwrap_or_default();
-    let mut rows = Vec::new();
-    for entry in fs::read_dir(repository().join("src/tui/tests/rows")).expect("the folder") {
-        let path = entry.expect("an entry").path();
-        let read = serde_yaml::from_str::<Vec<Row>>(&fs::read_to_string(&path).expect("text"));
-        rows.extend(read.unwrap_or_else(|error| panic!("{}: {error}", path.display())));
-    }
-    rows.retain(|row| row.rule.contains(&word));
-    assert!(!rows.is_empty(), "no row has {word:?} in its rule");
-    let report = |row: &Row| Some(format!("Broken row: {}\n{}", row.rule, row.play().err()?));
-    let broken: Vec<String> = rows.iter().filter_map(report).collect();
-    assert!(broken.is_empty(), "{}", broken.join("\n\n"));
 }

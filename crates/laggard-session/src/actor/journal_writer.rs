@@ -1,4 +1,4 @@
-//! Follows a laboratory and its class, and appends every change to the journal of the run.
+//! Follows a session and its class, and appends every change to the journal of the run.
 
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -20,7 +20,7 @@ use crate::{
         record::{JournalRecord, RunEnd, StatePart},
         saved_run::SavedRun,
     },
-    laboratory::{Laboratory, ScriptProgress},
+    live_session::{LiveSession, ScriptProgress},
 };
 
 /// An upper bound for the bytes that the records of one request need.
@@ -36,7 +36,7 @@ pub struct JournalWriter {
     pub(crate) class: Arc<Classroom>,
     /// The state of the screen and of the server.
     parts: BTreeMap<StatePart, Json>,
-    /// The number of the laboratory's run.
+    /// The number of the session's run.
     run_number: u64,
     /// `None` until the run has something worth keeping.
     journal: Option<RunJournal>,
@@ -46,7 +46,7 @@ pub struct JournalWriter {
     /// The journal of a run that the current one has replaced, as in a reload. It is removed once
     /// the current run is on disk, so that an hour of editing does not push out all other runs.
     superseded: Option<JournalFile>,
-    /// The journal that the laboratory is replaying.
+    /// The journal that the session is replaying.
     resuming: Option<(Arc<SavedRun>, JournalFile)>,
     /// A warning for the user, as long as the latest records could not be written.
     pub(crate) failure: Option<Arc<str>>,
@@ -93,16 +93,16 @@ impl JournalWriter {
         self.parts.insert(part, state);
     }
 
-    /// Continues this file as soon as the laboratory has replayed it.
+    /// Continues this file as soon as the session has replayed it.
     pub(crate) fn resume(&mut self, saved: Arc<SavedRun>, file: JournalFile) {
         self.resuming = Some((saved, file));
     }
 
     /// Reserves disk space for the records of one more request.
-    pub(crate) fn reserve(&mut self, laboratory: &mut Laboratory) -> io::Result<()> {
-        self.follow_run(laboratory);
-        self.begin(laboratory);
-        self.record(laboratory);
+    pub(crate) fn reserve(&mut self, live: &mut LiveSession) -> io::Result<()> {
+        self.follow_run(live);
+        self.begin(live);
+        self.record(live);
         let consequence = "the server refuses writes";
         self.write(consequence, |file, unwritten| {
             file.reserve((unwritten.len() + REQUEST_BYTES) as u64)
@@ -111,18 +111,18 @@ impl JournalWriter {
 
     /// Appends everything that has changed, and then removes a superseded journal. A run gets a
     /// journal only once it has something to resume.
-    pub(crate) fn append(&mut self, laboratory: &mut Laboratory) {
-        self.follow_run(laboratory);
-        let has_script = || !laboratory.script_progress().performed.is_empty();
+    pub(crate) fn append(&mut self, live: &mut LiveSession) {
+        self.follow_run(live);
+        let has_script = || !live.script_progress().performed.is_empty();
         let has_class = || self.class.state().present().next().is_some();
-        if !laboratory.timeline().log().is_empty()
+        if !live.timeline().log().is_empty()
             || has_script()
             || has_class()
-            || laboratory.is_chosen_cluster()
+            || live.is_chosen_cluster()
         {
-            self.begin(laboratory);
+            self.begin(live);
         }
-        self.record(laboratory);
+        self.record(live);
 
         if self.has_unwritten() {
             let written = self.write(
@@ -139,7 +139,7 @@ impl JournalWriter {
         }
 
         if let Some(journal) = &mut self.journal {
-            journal.written_steps = laboratory.timeline().end().step;
+            journal.written_steps = live.timeline().end().step;
         }
         if let Some(superseded) = self.superseded.take() {
             superseded.remove();
@@ -188,36 +188,36 @@ impl JournalWriter {
             .is_none_or(|journal| command.step < journal.written_steps)
     }
 
-    /// Changes the journal if the laboratory has gone to another run.
-    fn follow_run(&mut self, laboratory: &mut Laboratory) {
-        let resumed = if laboratory.is_replaying() {
+    /// Changes the journal if the session has gone to another run.
+    fn follow_run(&mut self, live: &mut LiveSession) {
+        let resumed = if live.is_replaying() {
             None
         } else {
             self.resuming.take()
         };
-        if self.run_number == laboratory.run_number {
+        if self.run_number == live.run_number {
             return;
         }
 
         if let Some(journal) = self.journal.take() {
-            if laboratory.superseded_run == Some(self.run_number) {
+            if live.superseded_run == Some(self.run_number) {
                 self.superseded = journal.file.or(self.superseded.take());
             } else {
                 self.earlier.push_back((self.run_number, journal));
             }
         }
-        self.run_number = laboratory.run_number;
+        self.run_number = live.run_number;
         self.reopen_earlier_journal();
         if self.earlier.len() >= KEPT_RUNS {
             self.earlier.pop_front();
         }
 
-        let scenario = laboratory.timeline().simulation().scenario();
+        let scenario = live.timeline().simulation().scenario();
         // After a cancelled replay, the new run is not the one that the file describes.
         if let Some((saved, file)) = resumed
             && Arc::ptr_eq(&saved.scenario, scenario)
         {
-            self.continue_resumed_journal(&saved, file, laboratory);
+            self.continue_resumed_journal(&saved, file, live);
         }
     }
 
@@ -227,14 +227,14 @@ impl JournalWriter {
         &mut self,
         saved: &SavedRun,
         mut file: JournalFile,
-        laboratory: &mut Laboratory,
+        live: &mut LiveSession,
     ) {
         self.class
             .restore(saved.state(StatePart::Class).unwrap_or_default());
         // The screen sends its state again after it has restored the saved one.
         self.parts.remove(&StatePart::Screen);
 
-        let positions = laboratory.take_resumed_positions();
+        let positions = live.take_resumed_positions();
         let replayed = saved.commands.iter().zip(positions);
         let mut journal = RunJournal {
             state: saved.state.clone(),
@@ -250,7 +250,7 @@ impl JournalWriter {
             journal.end = saved.end;
         } else {
             journal.predecessor = Some(file);
-            journal.push(&JournalRecord::start(laboratory.timeline()));
+            journal.push(&JournalRecord::start(live.timeline()));
             journal.push(&JournalRecord::State(vec![(
                 Vec::new(),
                 saved.state.clone(),
@@ -263,15 +263,15 @@ impl JournalWriter {
                     });
                 }
             }
-            journal.push_end(laboratory.timeline());
+            journal.push_end(live.timeline());
         }
         journal.set_states(&self.parts);
         self.journal = Some(journal);
     }
 
     /// Starts a journal in memory if the run has none. [`Self::write`] creates its file.
-    fn begin(&mut self, laboratory: &Laboratory) {
-        let timeline = laboratory.timeline();
+    fn begin(&mut self, live: &LiveSession) {
+        let timeline = live.timeline();
         // A journal never names a program, so it could not replay such a run.
         let has_program = timeline.simulation().settings().program().is_some();
         if self.journal.is_none() && self.folder.is_some() && !has_program {
@@ -287,24 +287,24 @@ impl JournalWriter {
 
     /// Adds the changes of the commands, the run's end, the script and the class to the unwritten
     /// records.
-    fn record(&mut self, laboratory: &mut Laboratory) {
-        let first_change = laboratory.take_first_change();
+    fn record(&mut self, live: &mut LiveSession) {
+        let first_change = live.take_first_change();
         let Some(journal) = &mut self.journal else {
             return;
         };
 
-        let timeline = laboratory.timeline();
+        let timeline = live.timeline();
         let has_other_commands = journal.record_commands(timeline, first_change);
         let end = timeline.end();
         let was_answered = journal.take_answers(timeline);
-        let is_due = !laboratory.is_running() || end.time >= journal.end.time + END_INTERVAL;
+        let is_due = !live.is_running() || end.time >= journal.end.time + END_INTERVAL;
         let is_worth_recording = was_answered || is_due;
         let has_new_end = end != journal.end && is_worth_recording;
         if has_other_commands || has_new_end {
             journal.push_end(timeline);
         }
 
-        let script = laboratory.script_progress();
+        let script = live.script_progress();
         if script != journal.script {
             journal.set_state(StatePart::Script, &script);
             journal.script = script;

@@ -5,7 +5,7 @@ use std::{io, sync::Arc, thread};
 use laggard_sim::scenario::Scenario;
 
 use super::{ActorHandle, journal_writer::JournalWriter, spawn_with_journal};
-use crate::laboratory::LaboratoryOptions;
+use crate::live_session::SessionOptions;
 
 /// Like [`spawn_with_journal`], but a slow step, such as a call of a user's program, does not block
 /// the caller's thread.
@@ -15,7 +15,7 @@ use crate::laboratory::LaboratoryOptions;
 /// Fails if the thread or its runtime cannot be started.
 pub fn spawn_on_own_thread(
     scenario: Arc<Scenario>,
-    start: LaboratoryOptions,
+    start: SessionOptions,
     journal: JournalWriter,
 ) -> io::Result<ActorHandle> {
     let runtime = tokio::runtime::Builder::new_current_thread()

@@ -17,11 +17,9 @@ use laggard_sim::{
     data::Value,
     scenario::{Scenario, limits::MAX_CLIENTS},
 };
+use laggard_view::sentences::CallError;
 
-use crate::{
-    class::participants::{ClassState, Participant},
-    sentences::CallError,
-};
+use crate::class::participants::{ClassState, Participant};
 
 /// An operation that leaves no trace in the run. The ids in its answer are those of a copy.
 #[derive(Debug, Clone)]

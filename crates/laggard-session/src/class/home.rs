@@ -9,9 +9,9 @@ use laggard_sim::{
     action::{Membership, OperationKind},
     net::{ClientMessage, ClientRoute},
 };
+use laggard_view::Snapshot;
 
 use super::participants::Participant;
-use crate::snapshot::Snapshot;
 
 /// The place of a phone at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]

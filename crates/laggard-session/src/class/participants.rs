@@ -27,13 +27,14 @@ use laggard_sim::{
     ClientId, ClusterView, SimTime, Simulation,
     scenario::{PhoneAccess, Scenario, limits::MAX_CLIENTS},
 };
-pub use names::{NAME_PREFIX, alias_number, is_name_char, looks_like_name};
+use laggard_view::{NAME_PREFIX, OperationBar};
 use names::{TakenNames, normalize_name};
+pub use names::{alias_number, is_name_char, looks_like_name};
 use serde::{Deserialize, Serialize};
 pub use slots::{GUARANTEED_SLOTS, HttpSession, SessionSlot, SlotKind, count_by_address};
 use tokio::sync::watch;
 use voting::EarlierRound;
-pub use voting::{AnswerState, ClassQuestion, QuestionPlace, RoundId, RoundResult, VoteKind};
+pub use voting::{ClassQuestion, QuestionPlace, RoundId, RoundResult, VoteKind};
 
 use super::told_fate::ToldFate;
 
@@ -107,21 +108,10 @@ pub struct ScreenSummary {
     pub bars: Vec<OperationBar>,
 }
 
-/// An operation on an axis that shows only the order of events.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct OperationBar {
-    /// The client, the operation and its value, without a verdict.
-    pub text: String,
-    /// The number of requests and answers before this request.
-    pub start: usize,
-    /// The number of requests and answers before its answer, or `None` if it has not succeeded.
-    pub end: Option<usize>,
-}
-
 /// A student who has joined the class.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Participant {
-    /// The name that the student has typed, after [`NAME_PREFIX`]. The screen and the run must use
+    /// The name that the student has typed, after [`NAME_PREFIX`](laggard_view::NAME_PREFIX). The screen and the run must use
     /// [`ClassState::public_name`] instead.
     pub name: Arc<str>,
     /// The clients of the cluster that belong to this participant.

@@ -1,27 +1,9 @@
-//! The verdicts that a phone can give on its write, and the one that it has been told.
+//! The verdict on its write that a phone has been told.
 
 use std::sync::{Mutex, PoisonError};
 
 use laggard_sim::{OperationId, RunPosition};
-use serde::Serialize;
-
-/// The verdict that a phone gives on its write.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum WriteFate {
-    /// The write still exists, but not on every replica.
-    Undecided,
-    /// The replicas show the write, alone, as a sibling or merged with others.
-    Survived,
-    /// The replicas keep the write as a conflict, and show another one.
-    Hidden,
-    /// A later write was made on top of it, which is no loss.
-    Overwritten,
-    /// The write is one of those that the screen counts as lost.
-    Lost,
-    /// The write is gone. It was never acknowledged, so that is no loss.
-    Unconfirmed,
-}
+use laggard_view::WriteFate;
 
 /// The last settled verdict that a phone has been told.
 #[derive(Debug, Default)]

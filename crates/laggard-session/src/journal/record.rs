@@ -5,17 +5,18 @@ use std::{
     sync::Arc,
 };
 
+use laggard_explain::story_check::counts_so_far;
 use laggard_history::fnv1a_32;
 use laggard_preset::migrations::{NewerVersion, StoredVersion, VERSION, upgrade_journal_record};
 use laggard_run::{CannotTravel, LoggedCommand, Timeline};
 use laggard_sim::{RunPosition, SimTime, scenario::RunCounts};
 use laggard_support::encoding::{EncodingError, decode};
+use laggard_view::commands_so_far;
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 use thiserror::Error;
 
 use super::json_patch::JsonChange;
-use crate::{saved::commands_so_far, story_check::counts_so_far};
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

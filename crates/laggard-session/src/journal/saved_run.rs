@@ -3,6 +3,7 @@
 
 use std::{io::BufRead, sync::Arc};
 
+use laggard_explain::story_check::{StoryNotice, counts_so_far};
 use laggard_preset::{WithChanges as _, file::to_inline_yaml, migrations::StoredVersion};
 use laggard_run::{CommandSource, LoggedCommand, Timeline};
 use laggard_sim::{
@@ -17,7 +18,6 @@ use super::{
     json_patch,
     record::{JournalReadError, JournalRecord, StatePart, read_header, read_line},
 };
-use crate::story_check::{StoryNotice, counts_so_far};
 
 /// The contents of a journal.
 #[derive(Debug, Clone)]

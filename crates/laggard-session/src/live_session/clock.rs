@@ -15,11 +15,11 @@ use laggard_sim::{
     action::{Command, OperationKind},
     data::KeyState,
 };
+use laggard_view::{ClockState, PauseKind};
 
-use super::state::{AutoPause, Laboratory};
-use crate::snapshot::{ClockState, PauseKind};
+use super::state::{AutoPause, LiveSession};
 
-/// The wall time by which [`Laboratory::count_down`] shortens a countdown.
+/// The wall time by which [`LiveSession::count_down`] shortens a countdown.
 pub(crate) const COUNTDOWN_STEP: Duration = Duration::from_secs(1);
 
 /// The wall time for which the first write pauses the clock. A replica is stale only for a moment,
@@ -29,7 +29,7 @@ const FIRST_WRITE_PAUSE: Duration = Duration::from_secs(10);
 /// The time by which a typed write follows the write before it, unless an event is due sooner.
 const WRITE_GAP: SimDuration = SimDuration::millis(1);
 
-impl Laboratory {
+impl LiveSession {
     /// Returns true if the clock is running.
     pub(crate) fn is_running(&self) -> bool {
         self.pause.is_none()

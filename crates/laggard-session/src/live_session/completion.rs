@@ -5,11 +5,11 @@ use laggard_run::{
     script::{CHECK_INTERVAL, RunTarget},
 };
 use laggard_sim::SimTime;
+use laggard_view::sentences::StatusMessage;
 
-use super::{RequestResult, state::Laboratory};
-use crate::sentences::StatusMessage;
+use super::{RequestResult, state::LiveSession};
 
-impl Laboratory {
+impl LiveSession {
     /// Runs as fast as possible until nothing is awaited, and calls `on_slice` after each slice of
     /// at most `slice_steps` steps.
     ///

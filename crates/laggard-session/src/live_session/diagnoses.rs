@@ -2,10 +2,6 @@
 
 use std::sync::Arc;
 
-use laggard_run::Timeline;
-use laggard_sim::{OperationId, RunPosition};
-
-use crate::snapshot::{ClockState, KeyAtReplica};
 use laggard_explain::{
     Explanation, Narrator, ReportedRead, ShownProblem,
     calls::{CallQuestion, CallSearch},
@@ -14,6 +10,9 @@ use laggard_explain::{
     simplification_lines,
     stage::StageFailure,
 };
+use laggard_run::Timeline;
+use laggard_sim::{OperationId, RunPosition};
+use laggard_view::{ClockState, KeyAtReplica};
 
 /// The steps that a diagnosis may try before requests are handled again.
 const DIAGNOSIS_SLICE: u64 = 4_000;

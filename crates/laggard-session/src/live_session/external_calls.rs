@@ -1,4 +1,4 @@
-//! Calls from outside the laboratory. A call is one client operation whose caller waits for the
+//! Calls from outside the session. A call is one client operation whose caller waits for the
 //! answer. It is an ordinary command, so it appears in the log, on the screen and in saved
 //! sessions, and it can be undone.
 //!
@@ -17,13 +17,15 @@ use laggard_sim::{
     },
     scenario::PhoneAccess,
 };
+use laggard_view::{
+    ClockState,
+    sentences::{CallError, StatusMessage},
+};
 
-use super::state::Laboratory;
+use super::state::LiveSession;
 use crate::{
     class::{copy::CopyCall, participants::ParticipantClients},
     saved::check_texts,
-    sentences::{CallError, StatusMessage},
-    snapshot::ClockState,
 };
 
 /// A client operation that is submitted from outside, for example over HTTP.
@@ -97,7 +99,7 @@ impl PendingCall {
     }
 }
 
-impl Laboratory {
+impl LiveSession {
     /// Submits the call's operation, after adding its client and its key if they are new.
     pub(crate) fn submit_call(&mut self, call: ExternalCall) -> Result<PendingCall, CallError> {
         let ExternalCall {

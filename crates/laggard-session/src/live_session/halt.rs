@@ -1,11 +1,11 @@
 //! What the clock and the requests do in a run that is halted, by a flood or by its program's error.
 
 use laggard_sim::{Flood, Halt, action::Command};
+use laggard_view::sentences::StatusMessage;
 
-use super::{request::LaboratoryRequest, state::Laboratory};
-use crate::sentences::StatusMessage;
+use super::{request::SessionRequest, state::LiveSession};
 
-impl Laboratory {
+impl LiveSession {
     /// Returns true if the run cannot go on from the playhead.
     pub(super) fn is_halted(&self) -> bool {
         self.timeline.simulation().halt().is_some()
@@ -28,8 +28,8 @@ impl Laboratory {
     }
 
     /// Returns the refusal of `request`, if it would take a halted run further.
-    pub(super) fn refusal_at_halt(&self, request: &LaboratoryRequest) -> Option<StatusMessage> {
-        use LaboratoryRequest as Request;
+    pub(super) fn refusal_at_halt(&self, request: &SessionRequest) -> Option<StatusMessage> {
+        use SessionRequest as Request;
         let has_failed = self.timeline.simulation().halt()? == Halt::ProgramFailed;
         let is_refused = match request {
             // A flooded run accepts other settings, with which the user can start over.

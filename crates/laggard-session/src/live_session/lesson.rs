@@ -4,6 +4,7 @@
 
 use std::{cmp::Ordering, sync::Arc, time::Duration};
 
+use laggard_explain::{describe_failure, sentences::step_text, stage::is_stage};
 use laggard_run::{
     CommandSource, LoggedCommand, Timeline,
     script::{
@@ -14,18 +15,14 @@ use laggard_run::{
 use laggard_sim::{
     RunPosition, SimDuration, SimTime,
     action::{Command, KeyOperation},
-    scenario::PhoneAccess,
-    scenario::Scenario,
+    scenario::{PhoneAccess, Scenario},
+};
+use laggard_view::{
+    ClaimResult, ClockState, CompareWith, NAME_PREFIX, PlayheadCount, ScriptView, StepFocus,
+    sentences::StatusMessage,
 };
 
-use super::state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance};
-use crate::{
-    class::participants::NAME_PREFIX,
-    comparison::CompareWith,
-    sentences::StatusMessage,
-    snapshot::{ClaimResult, ClockState, PlayheadCount, ScriptView, step_focus::StepFocus},
-};
-use laggard_explain::{describe_failure, sentences::step_text, stage::is_stage};
+use super::state::{LiveSession, PerformedStep, RunUntil, ScriptAdvance};
 
 /// If the script would wait longer than this in wall time, the run fast-forwards instead.
 const LONG_WAIT: Duration = Duration::from_secs(20);
@@ -58,7 +55,7 @@ impl PerformedStep {
     }
 }
 
-impl Laboratory {
+impl LiveSession {
     /// Updates the script's position after the playhead has moved.
     pub(super) fn sync_script_position(&mut self) {
         let before = self

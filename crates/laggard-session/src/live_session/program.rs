@@ -2,14 +2,14 @@
 //! calling it.
 
 use laggard_sim::{action::Condition, protocol::program::ProgramPolicy, scenario::Scenario};
+use laggard_view::sentences::StatusMessage;
 
-use super::state::Laboratory;
-use crate::sentences::StatusMessage;
+use super::state::LiveSession;
 
 /// A look ahead ends without a result after this many steps, because each may call the program.
 const MAX_LOOK_AHEAD_STEPS: usize = 4_000;
 
-impl Laboratory {
+impl LiveSession {
     pub(super) fn runs_program(&self) -> bool {
         self.scenario.settings.program().is_some()
     }

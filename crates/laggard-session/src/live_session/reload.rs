@@ -1,33 +1,31 @@
 //! Replays the script of a changed preset up to the same step. The user's own commands are
-//! repeated only in a run with a program. A fresh laboratory does this, and the current one stays
+//! repeated only in a run with a program. A fresh session does this, and the current one stays
 //! unchanged until the replay is complete.
 
 mod script_alignment;
 
 use std::{collections::BTreeSet, sync::Arc};
 
+use laggard_explain::{describe_failure, stage::is_stage};
 use laggard_run::{
     CommandSource, LoggedCommand, Timeline,
     check::Verdict,
     script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner, StepResult, step_command},
 };
 use laggard_sim::{RunPosition, Seed, scenario::Scenario};
-use script_alignment::align_scripts;
+use laggard_view::{
+    ComparisonRun, ReloadReport, ScriptView,
+    sentences::{ReloadProblem, StatusMessage},
+};
 
 use super::{
     lesson::is_by_user,
     reload_plan::{Anchor, InterruptedReload, ReloadPlan, Waypoint, WaypointAction},
-    state::{Breakpoint, Laboratory, PendingReplay, PerformedStep, ReplaySource, ScriptAdvance},
+    state::{Breakpoint, LiveSession, PendingReplay, PerformedStep, ReplaySource, ScriptAdvance},
 };
-use crate::{
-    comparison::ComparisonRun,
-    reload_report::ReloadReport,
-    sentences::{ReloadProblem, StatusMessage},
-    snapshot::ScriptView,
-};
-use laggard_explain::{describe_failure, stage::is_stage};
+use script_alignment::align_scripts;
 
-impl Laboratory {
+impl LiveSession {
     /// Starts to replay the current run with a changed preset.
     pub(super) fn reload(&mut self, scenario: Arc<Scenario>, seed: Seed) {
         let source = ReplaySource::Reload(Box::new(self.plan_reload(&scenario)));
@@ -38,7 +36,7 @@ impl Laboratory {
         self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
     }
 
-    /// Returns the waypoints of this run, for a laboratory with the changed preset to follow.
+    /// Returns the waypoints of this run, for a session with the changed preset to follow.
     fn plan_reload(&mut self, scenario: &Scenario) -> ReloadPlan {
         self.skip_passed_steps();
         let mut plan = ReloadPlan::default();

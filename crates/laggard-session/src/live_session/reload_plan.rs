@@ -9,8 +9,7 @@
 
 use laggard_run::LoggedCommand;
 use laggard_sim::RunPosition;
-
-use crate::sentences::ReloadProblem;
+use laggard_view::sentences::ReloadProblem;
 
 /// Two corresponding positions in the old run and in the new run.
 #[derive(Debug, Clone, Copy, Default)]

@@ -1,28 +1,22 @@
 //! Replays commands for an undo, a saved session or a journal.
 //!
-//! This can take long, so the driver does it in slices. The laboratory stays unchanged until the
+//! This can take long, so the driver does it in slices. The session stays unchanged until the
 //! replay is complete, so the user can cancel it.
 
 use std::sync::Arc;
 
-use laggard_explain::sentences::mid_sentence;
+use laggard_explain::{sentences::mid_sentence, story_check::StoryNotice};
 use laggard_run::{CannotTravel, Player, RewriteKind, TimelineRewrite, script::ScriptRunner};
-use laggard_sim::client_name;
-use laggard_sim::{RunPosition, Seed, action::Command, scenario::Scenario};
+use laggard_sim::{RunPosition, Seed, action::Command, client_name, scenario::Scenario};
+use laggard_view::{ClockState, GoalAttempt, PauseKind, sentences::StatusMessage};
 
 use super::state::{
-    AutoPause, JournalReplay, Laboratory, LaboratoryOptions, OldRun, PendingReplay, ReplaySource,
-    ScriptProgress,
+    AutoPause, JournalReplay, LiveSession, OldRun, PendingReplay, ReplaySource, ScriptProgress,
+    SessionOptions,
 };
-use crate::{
-    goal::GoalAttempt,
-    journal::{record::StatePart, saved_run::SavedRun},
-    sentences::StatusMessage,
-    snapshot::{ClockState, PauseKind},
-    story_check::StoryNotice,
-};
+use crate::journal::{record::StatePart, saved_run::SavedRun};
 
-impl Laboratory {
+impl LiveSession {
     pub(super) fn start_rewrite(&mut self, rewrite: Result<TimelineRewrite, CannotTravel>) {
         match rewrite {
             Ok(rewrite) => self.start_replay(PendingReplay::Rewrite(Box::new(rewrite))),
@@ -67,7 +61,7 @@ impl Laboratory {
         more
     }
 
-    /// Performs one step of a replay in this fresh laboratory. Returns true if more are left.
+    /// Performs one step of a replay in this fresh session. Returns true if more are left.
     fn replay_step(&mut self, source: &mut ReplaySource) -> bool {
         if let Some(attempt) = &mut self.goal_attempt {
             attempt.record_if_reached(&self.timeline);
@@ -80,7 +74,7 @@ impl Laboratory {
         }
     }
 
-    /// Replaces this laboratory with the one that has finished the replay.
+    /// Replaces this session with the one that has finished the replay.
     fn finish_replay(&mut self, mut fresh: Self, source: ReplaySource) {
         match source {
             ReplaySource::Session { old_run, .. } => {
@@ -191,7 +185,7 @@ impl Laboratory {
         Some(format!("replaying the session {what}: {progress} %"))
     }
 
-    /// Returns a phrase that describes `source`, the number of its items that this laboratory has
+    /// Returns a phrase that describes `source`, the number of its items that this session has
     /// replayed, and the number of all its items.
     fn replay_progress(&self, source: &ReplaySource) -> (&'static str, usize, usize) {
         let given = self.timeline.pruned_commands() + self.timeline.log().len();
@@ -274,12 +268,7 @@ impl Laboratory {
 
     /// Opens another scenario. A saved session is replayed first and then rewound, so that the user
     /// can play it or jump to any point of it.
-    pub(super) fn load(
-        &mut self,
-        scenario: Arc<Scenario>,
-        start: LaboratoryOptions,
-        old_run: OldRun,
-    ) {
+    pub(super) fn load(&mut self, scenario: Arc<Scenario>, start: SessionOptions, old_run: OldRun) {
         let fresh = Self::new(scenario, start);
         if fresh.scenario.is_saved_session() {
             let source = ReplaySource::Session {
@@ -332,9 +321,9 @@ impl Laboratory {
         self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
     }
 
-    /// Returns a paused laboratory that never stops for a stale read.
+    /// Returns a paused session that never stops for a stale read.
     pub(super) fn for_replay(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let options = LaboratoryOptions {
+        let options = SessionOptions {
             seed,
             auto_pause: AutoPause::Never,
             clock: ClockState::Stopped,
@@ -353,7 +342,7 @@ impl Laboratory {
         let Some(goal) = self.scenario.goal.clone() else {
             return;
         };
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed: self.timeline.seed(),
             auto_pause: self.stops.auto_pause,
             clock: ClockState::Stopped,

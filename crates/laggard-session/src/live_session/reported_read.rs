@@ -9,10 +9,10 @@ use laggard_sim::{
     scenario::{ScriptStep, StepAction},
 };
 
-use super::state::{Laboratory, PerformedStep};
+use super::state::{LiveSession, PerformedStep};
 use laggard_explain::ReportedRead;
 
-impl Laboratory {
+impl LiveSession {
     /// Returns the read that the script has just judged, or else the read that has just ended.
     /// Returns `None` during a question, because a question is about a future read.
     pub(super) fn reported_read(&self) -> Option<ReportedRead> {

@@ -1,4 +1,4 @@
-//! The requests that a screen, the line mode or another program can send to the laboratory.
+//! The requests that a screen, the line mode or another program can send to the session.
 
 use std::sync::Arc;
 
@@ -9,12 +9,11 @@ use laggard_sim::{
     action::{Command, Condition},
     scenario::Scenario,
 };
+use laggard_view::{CompareWith, KeyAtReplica, Speed};
 
-use crate::{comparison::CompareWith, snapshot::KeyAtReplica, speed::Speed};
-
-/// A request for [`Laboratory::handle`](crate::Laboratory::handle).
+/// A request for [`LiveSession::handle`](crate::LiveSession::handle).
 #[derive(Debug, Clone, strum::IntoStaticStr)]
-pub enum LaboratoryRequest {
+pub enum SessionRequest {
     /// Applies these commands at the current instant. If they come from a key, a write or a fault
     /// ends a pause that the user did not ask for, and a write is later than the write before it.
     Execute(Vec<Command>, CommandSource),
@@ -128,10 +127,10 @@ pub struct NewRun {
     pub change: String,
 }
 
-impl LaboratoryRequest {
+impl SessionRequest {
     /// Returns true if another run may take the place of the present one.
     pub(crate) fn may_leave_the_run(&self) -> bool {
-        use LaboratoryRequest::{
+        use SessionRequest::{
             KeepOtherRun, LeaveSettings, Load, Open, Redo, Reload, Restart, Try, Undo,
         };
         matches!(
@@ -158,7 +157,7 @@ impl LaboratoryRequest {
 
     /// Returns false if the request changes only the contents of snapshots, or a countdown.
     pub(crate) fn changes_the_run(&self) -> bool {
-        use LaboratoryRequest::{
+        use SessionRequest::{
             CancelReplay, Explain, ExplainLatest, Frame, KeepProblem, RestartCountdown, TryFixes,
         };
         !matches!(

@@ -7,16 +7,14 @@ use std::{mem, sync::Arc};
 
 use laggard_run::CommandSource;
 use laggard_sim::{action::Command, scenario::Scenario};
+use laggard_view::{
+    ClockState, Notification, RestartsView, counterpart_of_key, sentences::StatusMessage,
+};
 
 use super::{
     lesson::is_by_user,
     request::NewRun,
-    state::{KeptRun, Laboratory, LaboratoryOptions, OldRun, Visit},
-};
-use crate::{
-    notification::Notification,
-    sentences::StatusMessage,
-    snapshot::{ClockState, RestartsView, counterpart_of_key},
+    state::{KeptRun, LiveSession, OldRun, SessionOptions, Visit},
 };
 
 /// Undo can return to this many earlier runs.
@@ -25,7 +23,7 @@ const MAX_EARLIER_RUNS: usize = 16;
 /// flooded runs, each of which holds about 200 MB. The latest run is kept in any case.
 const MAX_EARLIER_WEIGHT: u64 = 300_000;
 
-impl Laboratory {
+impl LiveSession {
     /// Applies changed settings to this run. The first change of a visit begins an action, and
     /// later ones continue it.
     pub(super) fn change_settings(&mut self, commands: Vec<Command>, source: &CommandSource) {
@@ -56,7 +54,7 @@ impl Laboratory {
 
     /// Begins a new run, and keeps the run from before the current visit for undo.
     pub(super) fn restart(&mut self, run: NewRun) {
-        let options = LaboratoryOptions {
+        let options = SessionOptions {
             seed: run.scenario.seed,
             auto_pause: self.stops.auto_pause,
             clock: ClockState::Running,
@@ -75,9 +73,9 @@ impl Laboratory {
         match visit {
             // The same visit began `old`, so undo skips it and returns to the run before it.
             Some(Visit::Restarted) => {
-                self.superseded_run = Some(kept.laboratory.run_number);
+                self.superseded_run = Some(kept.live.run_number);
                 if let Some(first) = self.restarts.earlier.pop_back() {
-                    kept.laboratory = first.laboratory;
+                    kept.live = first.live;
                     kept.commands_before_visit = first.commands_before_visit;
                 }
             }
@@ -99,7 +97,7 @@ impl Laboratory {
         };
         let (timeline, change) = comparison.into_run(&self.timeline);
         let scenario = Arc::clone(timeline.simulation().scenario());
-        let options = LaboratoryOptions {
+        let options = SessionOptions {
             seed: timeline.seed(),
             auto_pause: self.stops.auto_pause,
             clock: self.clock(),
@@ -135,7 +133,7 @@ impl Laboratory {
         self.visit = None;
         if has_restarted
             && let Some((scenario, kept)) = back_to.zip(self.restarts.earlier.back())
-            && Arc::ptr_eq(scenario, &kept.laboratory.scenario)
+            && Arc::ptr_eq(scenario, &kept.live.scenario)
         {
             let abandoned = self.run_number;
             self.undo();
@@ -156,7 +154,7 @@ impl Laboratory {
         let run = if old.has_user_progress() || old.first_scenario.is_some() {
             Some(old)
         } else {
-            self.restarts.earlier.pop_back().map(|kept| kept.laboratory)
+            self.restarts.earlier.pop_back().map(|kept| kept.live)
         };
         self.forget_undone_restarts();
         if let Some(run) = run {
@@ -269,9 +267,9 @@ impl Laboratory {
             && (is_within_script || actions.any(is_by_user) || !self.timeline.branches().is_empty())
     }
 
-    fn kept_run(&self, laboratory: Self, name: String) -> KeptRun {
+    fn kept_run(&self, live: Self, name: String) -> KeptRun {
         KeptRun {
-            laboratory,
+            live,
             name,
             commands: self.command_count(),
             commands_before_visit: None,
@@ -293,7 +291,7 @@ impl Laboratory {
         let runs = &self.restarts.earlier;
         let weights = runs
             .iter()
-            .map(|run| run.laboratory.timeline.simulation().weight());
+            .map(|run| run.live.timeline.simulation().weight());
         runs.len() > MAX_EARLIER_RUNS
             || (runs.len() > 1 && weights.sum::<u64>() > MAX_EARLIER_WEIGHT)
     }
@@ -304,21 +302,21 @@ impl Laboratory {
 
     /// Switches to a kept run, which gets its old number back. Returns the replaced run.
     fn switch_to_kept_run(&mut self, run: KeptRun) -> KeptRun {
-        let number = run.laboratory.run_number;
-        let replaced = self.switch_to(run.laboratory);
+        let number = run.live.run_number;
+        let replaced = self.switch_to(run.live);
         self.run_number = number;
         self.kept_run(replaced, run.name)
     }
 
-    /// Continues `other`, which takes over the kept runs. Returns the laboratory that was replaced.
+    /// Continues `other`, which takes over the kept runs. Returns the session that was replaced.
     fn switch_to(&mut self, mut other: Self) -> Self {
         other.restarts = mem::take(&mut self.restarts);
         other.clock_changed = true;
         self.replace_with(other)
     }
 
-    /// Puts `next` in the place of this laboratory, gives it a new run number, and carries over what
-    /// belongs to the whole session. Returns the old laboratory.
+    /// Puts `next` in the place of this session, gives it a new run number, and carries over what
+    /// belongs to the whole session. Returns the old session.
     fn replace_with(&mut self, next: Self) -> Self {
         let mut old = mem::replace(self, next);
         self.last_run_number = old.last_run_number + 1;

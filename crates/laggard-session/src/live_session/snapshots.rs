@@ -1,17 +1,14 @@
-//! Takes a snapshot of a laboratory, and does the work that is put off until one is needed.
+//! Takes a snapshot of a session, and does the work that is put off until one is needed.
 
 use std::sync::Arc;
 
 use laggard_run::Timeline;
-
-use super::state::{Breakpoint, Laboratory};
-use crate::{
-    sentences::StatusMessage,
-    snapshot::{
-        ClockState, ClockView, Comparison, DiagnosisView, FindingsView, FocusView, PauseKind,
-        SessionView, Snapshot, verdicts_on_demand,
-    },
+use laggard_view::{
+    ClockState, ClockView, Comparison, DiagnosisView, PauseKind, SessionParts, SessionView,
+    Snapshot, sentences::StatusMessage,
 };
+
+use super::state::{Breakpoint, LiveSession};
 
 /// The number of new operations after which the consistency checker must run. A run keeps 1,000
 /// operations and the checker examines 256 consecutive ones together, so at this limit the run
@@ -22,7 +19,7 @@ const MAX_UNCHECKED_OPERATIONS: u64 = 512;
 /// is too few, because a fast main run performs several slices between two snapshots.
 const COMPARISON_SLICES: usize = 3;
 
-impl Laboratory {
+impl LiveSession {
     /// Returns a snapshot of the current instant, with a copy of the run and the state of the
     /// script, the clock and the diagnoses.
     ///
@@ -42,7 +39,7 @@ impl Laboratory {
         }
 
         let base = Snapshot::of(&self.timeline, self.focus, &mut self.cache);
-        self.update_checker(&base.run);
+        self.update_checker(base.run());
         self.add_session_state(base, comparison, expects_calls)
     }
 
@@ -60,7 +57,7 @@ impl Laboratory {
         let will_lapse = self.shows_prompt() || base.has_recent_burst();
         // A comparison counts the messages of its runs, and heartbeats are among them.
         let counts_heartbeats = comparison.as_ref().is_some_and(|comparison| {
-            let runs = [&base.run, &comparison.other.run];
+            let runs = [base.run(), comparison.other.run()];
             runs.iter().any(|run| run.simulation().next_at().is_some())
         });
         // The last test may run a copy of the whole simulation ahead, so the others come first.
@@ -77,23 +74,16 @@ impl Laboratory {
             reported_read: self.diagnoses.reported_read,
             convergence_plan: self.diagnoses.convergence_plan(),
         };
-        Snapshot {
-            focus: FocusView {
-                changes: self.focus_changes,
-                ..base.focus
-            },
-            findings: FindingsView {
-                verdicts: verdicts_on_demand(&base.run, self.checker.clone()),
-                ..base.findings
-            },
+        base.with_session(SessionParts {
+            focus_changes: self.focus_changes,
+            checker: self.checker.clone(),
             clock: self.clock_view(is_idle),
             script: self.script_view(),
             diagnosis,
             session: self.session_view(),
             comparison,
             forecast,
-            ..base
-        }
+        })
     }
 
     /// Leaves out the actual speed, which only the driver can measure.

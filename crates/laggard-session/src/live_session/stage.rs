@@ -13,11 +13,11 @@ use laggard_sim::{
     RunPosition,
     action::{Command, WorkloadSwitch},
 };
+use laggard_view::StageEnding;
 
-use super::state::{KnownEnding, Laboratory};
-use crate::snapshot::StageEnding;
+use super::state::{KnownEnding, LiveSession};
 
-impl Laboratory {
+impl LiveSession {
     /// Returns the ending of the stage, if the playhead is at the moment that shows it.
     pub(super) fn stage_ending(&self) -> Option<StageEnding> {
         if let Some(known) = self.known_ending() {

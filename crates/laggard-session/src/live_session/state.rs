@@ -1,7 +1,8 @@
-//! The state of a laboratory, and the basic operations that all its modules share.
+//! The state of a session, and the basic operations that all its modules share.
 
 use std::{collections::VecDeque, sync::Arc};
 
+use laggard_explain::story_check::StoryNotice;
 use laggard_run::{
     Player, Timeline, TimelineRewrite,
     check::{AnomalyKind, ConsistencyChecker},
@@ -11,24 +12,15 @@ use laggard_sim::{
     KeyId, OperationId, RunPosition, Seed, SimTime,
     scenario::{PresetChange, Scenario},
 };
+use laggard_view::{
+    BreakpointTarget, ClockState, ComparisonRun, Forecaster, GoalAttempt, Notification, PauseKind,
+    ReloadReport, ScriptView, SnapshotCache, Speed, StageEnding, sentences::StatusMessage,
+};
 use serde::{Deserialize, Serialize};
 
 use super::diagnoses::ActiveDiagnoses;
 use crate::{
-    class::copy::ClassCopy,
-    comparison::ComparisonRun,
-    forecast::Forecaster,
-    goal::GoalAttempt,
-    journal::saved_run::SavedRun,
-    laboratory::request::LaboratoryRequest,
-    notification::Notification,
-    reload_report::ReloadReport,
-    sentences::StatusMessage,
-    snapshot::{
-        BreakpointTarget, ClockState, PauseKind, ScriptView, StageEnding, cache::SnapshotCache,
-    },
-    speed::Speed,
-    story_check::StoryNotice,
+    class::copy::ClassCopy, journal::saved_run::SavedRun, live_session::request::SessionRequest,
 };
 
 /// The operations that pause the clock.
@@ -43,9 +35,9 @@ pub enum AutoPause {
     Never,
 }
 
-/// The initial settings of a [`Laboratory`].
+/// The initial settings of a [`LiveSession`].
 #[derive(Debug, Clone, Copy)]
-pub struct LaboratoryOptions {
+pub struct SessionOptions {
     /// The seed of the run.
     pub seed: Seed,
     /// The operations that pause the clock.
@@ -127,8 +119,8 @@ pub(super) struct KnownEnding {
 #[derive(Debug)]
 pub(super) enum PendingReplay {
     Rewrite(Box<TimelineRewrite>),
-    /// A fresh laboratory replays a run, and then replaces the current one.
-    Fresh(Box<Laboratory>, ReplaySource),
+    /// A fresh session replays a run, and then replaces the current one.
+    Fresh(Box<LiveSession>, ReplaySource),
 }
 
 #[derive(Debug)]
@@ -182,7 +174,7 @@ pub(crate) struct ScriptProgress {
 ///
 /// # Design
 ///
-/// A [`Timeline`] knows the run. The laboratory adds what belongs to a session with a user, such as
+/// A [`Timeline`] knows the run. The session adds what belongs to a session with a user, such as
 /// the position in the script, the state of the clock, the diagnoses and the runs that a restart
 /// has replaced.
 ///
@@ -204,7 +196,7 @@ pub(crate) struct ScriptProgress {
 ///   the second.
 /// - It compares the run with at most one other run.
 #[derive(Debug)]
-pub struct Laboratory {
+pub struct LiveSession {
     pub(super) scenario: Arc<Scenario>,
     pub(super) timeline: Timeline,
     /// Identifies the run. A run to which undo returns has its old number again.
@@ -268,12 +260,12 @@ pub struct Laboratory {
     pub(super) stored: StoredReplay,
     #[cfg(not(target_family = "wasm"))]
     pub(super) interrupted_reload: Option<super::reload_plan::InterruptedReload>,
-    pub(super) deferred_requests: Vec<LaboratoryRequest>,
+    pub(super) deferred_requests: Vec<SessionRequest>,
     /// The number of steps in one slice of a replay. With `None`, replays run to their end at once.
     pub(super) slice: Option<usize>,
 }
 
-/// The reasons for which the laboratory stops its clock without a request.
+/// The reasons for which the session stops its clock without a request.
 #[derive(Debug)]
 pub(super) struct AutomaticStops {
     pub(super) breakpoint: Option<Breakpoint>,
@@ -297,7 +289,7 @@ pub(super) struct Restarts {
 /// A run that was replaced, and that undo or redo can bring back.
 #[derive(Debug)]
 pub(super) struct KeptRun {
-    pub(super) laboratory: Laboratory,
+    pub(super) live: LiveSession,
     /// The action that leads from one run to the other.
     pub(super) name: String,
     /// The number of commands that the current run had at the switch. Undo and redo return to the
@@ -327,10 +319,10 @@ pub(super) enum OldRun {
 /// The number of steps in one slice of a replay, which take a few hundredths of a second.
 const REPLAY_SLICE: usize = 10_000;
 
-impl Laboratory {
-    /// Returns a laboratory at the beginning of a run of `scenario`.
-    pub fn new(scenario: Arc<Scenario>, start: LaboratoryOptions) -> Self {
-        let mut laboratory = Self {
+impl LiveSession {
+    /// Returns a session at the beginning of a run of `scenario`.
+    pub fn new(scenario: Arc<Scenario>, start: SessionOptions) -> Self {
+        let mut live = Self {
             timeline: Timeline::new(Arc::clone(&scenario), start.seed),
             run_number: 0,
             last_run_number: 0,
@@ -381,30 +373,30 @@ impl Laboratory {
             slice: None,
             scenario,
         };
-        laboratory.refresh_script_view();
-        laboratory
+        live.refresh_script_view();
+        live
     }
 
     /// Like [`Self::new`], but a saved session is replayed first and then rewound, ready to be
     /// played.
-    pub fn opened(scenario: Arc<Scenario>, start: LaboratoryOptions) -> Self {
+    pub fn opened(scenario: Arc<Scenario>, start: SessionOptions) -> Self {
         Self::open(scenario, start, None)
     }
 
     /// Like [`Self::opened`], but long replays are done in slices.
-    pub(crate) fn in_slices(scenario: Arc<Scenario>, start: LaboratoryOptions) -> Self {
+    pub(crate) fn in_slices(scenario: Arc<Scenario>, start: SessionOptions) -> Self {
         Self::open(scenario, start, Some(REPLAY_SLICE))
     }
 
-    fn open(scenario: Arc<Scenario>, start: LaboratoryOptions, slice: Option<usize>) -> Self {
-        let mut laboratory = Self {
+    fn open(scenario: Arc<Scenario>, start: SessionOptions, slice: Option<usize>) -> Self {
+        let mut live = Self {
             slice,
             ..Self::new(Arc::clone(&scenario), start)
         };
         if scenario.is_saved_session() {
-            laboratory.load(scenario, start, OldRun::Forget);
+            live.load(scenario, start, OldRun::Forget);
         }
-        laboratory
+        live
     }
 
     /// Replaces the notification. Its new number tells callers that it is new, even if the message

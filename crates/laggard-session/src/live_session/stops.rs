@@ -4,11 +4,11 @@ use std::mem;
 
 use laggard_run::{CommandSource, check::AnomalyKind, script::is_prompt};
 use laggard_sim::OperationId;
+use laggard_view::{incident_of_read, sentences::StatusMessage};
 
-use super::state::{AutoPause, Breakpoint, Laboratory, ScriptAdvance};
-use crate::{incident::incident_of_read, sentences::StatusMessage};
+use super::state::{AutoPause, Breakpoint, LiveSession, ScriptAdvance};
 
-impl Laboratory {
+impl LiveSession {
     pub(super) fn set_breakpoint(&mut self, kind: Option<AnomalyKind>) {
         self.stops.breakpoint = Some(Breakpoint {
             kind,

@@ -13,14 +13,14 @@ use laggard_run::{
 };
 use laggard_sim::{RunPosition, SimTime, action::Command};
 use laggard_support::text::pluralize;
+use laggard_view::sentences::StatusMessage;
 
-use super::state::{JournalReplay, Laboratory};
-use crate::sentences::StatusMessage;
+use super::state::{JournalReplay, LiveSession};
 
 /// The number of refused commands that get a warning of their own.
 const NAMED_REFUSALS: usize = 8;
 
-impl Laboratory {
+impl LiveSession {
     /// Performs one move of a saved session. Returns true if more are left.
     pub(super) fn session_step(&mut self, player: &mut Player) -> bool {
         let has_no_deadline = |target: &RunTarget| target.deadline().is_none();

@@ -10,12 +10,13 @@ use laggard_sim::{
     data::Value,
     scenario::{PresetChange, Scenario},
 };
+use laggard_view::sentences::CallError;
 
 use super::*;
-use crate::{saved::encode_session, sentences::CallError};
+use crate::saved::encode_session;
 
-fn start() -> LaboratoryOptions {
-    LaboratoryOptions {
+fn start() -> SessionOptions {
+    SessionOptions {
         seed: Seed(1),
         auto_pause: AutoPause::Never,
         clock: ClockState::Running,
@@ -27,47 +28,47 @@ fn scenario() -> Arc<Scenario> {
     Arc::new(laggard_testkit::scenario(text))
 }
 
-fn write(value: &str) -> LaboratoryRequest {
+fn write(value: &str) -> SessionRequest {
     let act = KeyOperation::write(Value::text(value));
     let ask = ClientOperation {
         node: Some(NodeId(0)),
         ..ClientOperation::new(ClientId(0), KeyId(0), act)
     };
-    LaboratoryRequest::Execute(vec![Command::Submit(ask)], CommandSource::Key("w".into()))
+    SessionRequest::Execute(vec![Command::Submit(ask)], CommandSource::Key("w".into()))
 }
 
-fn sliced() -> Laboratory {
-    let mut laboratory = Laboratory::in_slices(scenario(), start());
-    laboratory.slice = Some(100);
-    laboratory
+fn sliced() -> LiveSession {
+    let mut live = LiveSession::in_slices(scenario(), start());
+    live.slice = Some(100);
+    live
 }
 
 /// Writes once, and then runs for more steps than fit into one slice.
-fn busy(mut laboratory: Laboratory) -> Laboratory {
-    drop(laboratory.handle(write("early")));
-    drop(laboratory.handle(LaboratoryRequest::Wait(SimDuration::secs(5))));
-    drop(laboratory.run_to_completion(100, usize::MAX, |_| ()));
+fn busy(mut live: LiveSession) -> LiveSession {
+    drop(live.handle(write("early")));
+    drop(live.handle(SessionRequest::Wait(SimDuration::secs(5))));
+    drop(live.run_to_completion(100, usize::MAX, |_| ()));
     assert!(
-        laboratory.timeline().position().step > 1_000,
+        live.timeline().position().step > 1_000,
         "{:?}",
-        laboratory.timeline().position()
+        live.timeline().position()
     );
-    laboratory
+    live
 }
 
-/// Drives the laboratory as the network actor does, and returns the number of slices that this
+/// Drives the session as the network actor does, and returns the number of slices that this
 /// took.
-fn driven(laboratory: &mut Laboratory) -> usize {
+fn driven(live: &mut LiveSession) -> usize {
     let mut slices = 0;
-    while let Some(time) = laboratory.fast_forward_to() {
-        laboratory.advance(time, 50);
+    while let Some(time) = live.fast_forward_to() {
+        live.advance(time, 50);
         slices += 1;
     }
     slices
 }
 
-fn state_text(laboratory: &Laboratory) -> String {
-    let timeline = laboratory.timeline();
+fn state_text(live: &LiveSession) -> String {
+    let timeline = live.timeline();
     format!(
         "{:?} {:?} {:?}",
         timeline.simulation().view(),
@@ -79,10 +80,10 @@ fn state_text(laboratory: &Laboratory) -> String {
 #[test]
 fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done() {
     let mut sliced = busy(sliced());
-    let mut whole = busy(Laboratory::new(scenario(), start()));
+    let mut whole = busy(LiveSession::new(scenario(), start()));
     let before = state_text(&sliced);
     assert_eq!(
-        sliced.handle(LaboratoryRequest::Undo),
+        sliced.handle(SessionRequest::Undo),
         Ok(None),
         "nothing has come of it yet"
     );
@@ -95,7 +96,7 @@ fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done()
     );
     drop(sliced.handle(write("later")));
     assert_eq!(
-        sliced.handle(LaboratoryRequest::CancelReplay),
+        sliced.handle(SessionRequest::CancelReplay),
         Ok(Some(StatusMessage::ReplayCancelled))
     );
     assert_eq!(
@@ -103,7 +104,7 @@ fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done()
         (0, before.clone())
     );
 
-    drop(sliced.handle(LaboratoryRequest::Undo));
+    drop(sliced.handle(SessionRequest::Undo));
     drop(sliced.handle(write("later")));
     let refused = sliced.submit_commands(Vec::new(), &CommandSource::Program);
     assert_eq!(
@@ -114,7 +115,7 @@ fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done()
     assert_eq!(state_text(&sliced), before);
     assert!(driven(&mut sliced) > 10);
     assert_eq!(
-        whole.handle(LaboratoryRequest::Undo),
+        whole.handle(SessionRequest::Undo),
         Ok(Some(StatusMessage::Undone("write".into())))
     );
     drop(whole.handle(write("later")));
@@ -124,43 +125,40 @@ fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done()
 
 #[test]
 fn the_other_run_is_shown_once_it_has_caught_up() {
-    let mut laboratory = busy(sliced());
+    let mut live = busy(sliced());
     let with = CompareWith::Change(PresetChange::new("leaderless.read=quorum", "quorum reads"));
     for stopped in [true, false] {
-        drop(laboratory.handle(LaboratoryRequest::Comparison(Some(with.clone()))));
-        let snapshot = laboratory.snapshot();
+        drop(live.handle(SessionRequest::Comparison(Some(with.clone()))));
+        let snapshot = live.snapshot();
         assert!(snapshot.comparison.is_none() && snapshot.session.replay_status.is_some());
         if stopped {
-            assert!(laboratory.handle(LaboratoryRequest::CancelReplay).is_err());
+            assert!(live.handle(SessionRequest::CancelReplay).is_err());
         }
-        assert_eq!(driven(&mut laboratory) == 0, stopped);
-        let there = laboratory
+        assert_eq!(driven(&mut live) == 0, stopped);
+        let there = live
             .snapshot()
             .comparison
             .map(|comparison| comparison.other.view.position.time);
-        assert_eq!(
-            there,
-            (!stopped).then(|| laboratory.timeline().position().time)
-        );
+        assert_eq!(there, (!stopped).then(|| live.timeline().position().time));
     }
 }
 
 #[test]
 fn a_saved_session_is_opened_once_it_has_been_played() {
-    let played = busy(Laboratory::new(scenario(), start()));
+    let played = busy(LiveSession::new(scenario(), start()));
     let end = played.timeline().position();
     let text = encode_session(played.timeline()).expect("it has words");
     let session = Arc::new(laggard_testkit::scenario(&text));
-    let mut laboratory = sliced();
+    let mut live = sliced();
     for stopped in [true, false] {
-        drop(laboratory.handle(LaboratoryRequest::Load(Arc::clone(&session), Seed(1))));
-        drop(laboratory.handle(LaboratoryRequest::ToEnd));
+        drop(live.handle(SessionRequest::Load(Arc::clone(&session), Seed(1))));
+        drop(live.handle(SessionRequest::ToEnd));
         if stopped {
-            drop(laboratory.handle(LaboratoryRequest::CancelReplay));
+            drop(live.handle(SessionRequest::CancelReplay));
         }
-        assert_eq!(driven(&mut laboratory) == 0, stopped);
+        assert_eq!(driven(&mut live) == 0, stopped);
         assert_eq!(
-            laboratory.timeline().position(),
+            live.timeline().position(),
             if stopped { RunPosition::default() } else { end }
         );
     }
@@ -168,23 +166,23 @@ fn a_saved_session_is_opened_once_it_has_been_played() {
 
 #[test]
 fn a_long_reload_is_done_in_slices_and_can_be_stopped() {
-    let mut laboratory = busy(sliced());
-    let end = laboratory.timeline().position().time;
-    let commands = laboratory.timeline().log().len();
+    let mut live = busy(sliced());
+    let end = live.timeline().position().time;
+    let commands = live.timeline().log().len();
     for (request, run_number, commands) in [
-        (LaboratoryRequest::CancelReplay, 0, commands),
-        (LaboratoryRequest::Frame, 1, 0),
+        (SessionRequest::CancelReplay, 0, commands),
+        (SessionRequest::Frame, 1, 0),
     ] {
-        drop(laboratory.handle(LaboratoryRequest::Reload(scenario(), Seed(1))));
-        assert!(laboratory.snapshot().session.replay_status.is_some());
-        drop(laboratory.handle(request));
-        while laboratory.advance_replay(100) {}
-        let timeline = laboratory.timeline();
+        drop(live.handle(SessionRequest::Reload(scenario(), Seed(1))));
+        assert!(live.snapshot().session.replay_status.is_some());
+        drop(live.handle(request));
+        while live.advance_replay(100) {}
+        let timeline = live.timeline();
         assert_eq!(
             (
                 timeline.position().time,
                 timeline.log().len(),
-                laboratory.run_number
+                live.run_number
             ),
             (end, commands, run_number)
         );

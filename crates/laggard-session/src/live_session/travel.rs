@@ -9,19 +9,19 @@ use laggard_run::{
     script::RunTarget,
 };
 use laggard_sim::{RunPosition, SimTime};
-
-use super::state::{Laboratory, RunUntil};
-use crate::{
+use laggard_view::{
+    ClockState,
     sentences::{ANOMALY_SEARCH_LIMIT, StatusMessage},
-    snapshot::ClockState,
 };
+
+use super::state::{LiveSession, RunUntil};
 
 /// The search for the next visible event gives up after this many simulation steps.
 const MAX_STEPS_TO_VISIBLE: u64 = 20_000;
 /// A program may act at any tick, so a copy of a quiescent run looks this many steps ahead.
 const PROGRAM_LOOK_AHEAD: u64 = 500;
 
-impl Laboratory {
+impl LiveSession {
     pub(super) fn travel(&mut self, go: impl FnOnce(&mut Timeline) -> Result<(), CannotTravel>) {
         if let Err(why) = go(&mut self.timeline) {
             self.notify(why);

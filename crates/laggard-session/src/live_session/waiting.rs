@@ -6,11 +6,11 @@ use laggard_run::{
     script::{AwaitedEvent, DEFAULT_LIMIT, RunTarget, TargetState},
 };
 use laggard_sim::{Halt, KeyId, SimTime, action::Condition};
+use laggard_view::{ClockState, ComparisonRun, sentences::StatusMessage};
 
-use super::state::{Laboratory, RunUntil, ScriptAdvance};
-use crate::{comparison::ComparisonRun, sentences::StatusMessage, snapshot::ClockState};
+use super::state::{LiveSession, RunUntil, ScriptAdvance};
 
-impl Laboratory {
+impl LiveSession {
     /// Starts the clock and waits for `condition`, unless it holds already or never can. `key` is
     /// the key on the screen, which the description omits.
     pub(super) fn run_until(&mut self, condition: Condition, key: KeyId, clock_after: ClockState) {
@@ -242,7 +242,7 @@ impl Laboratory {
         }
     }
 
-    /// True if the laboratory searches for an anomaly although nothing more will happen.
+    /// True if the session searches for an anomaly although nothing more will happen.
     pub(super) fn is_search_futile(&self) -> bool {
         self.run_until
             .as_ref()

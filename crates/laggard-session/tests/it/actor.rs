@@ -10,7 +10,7 @@ macro_rules! assert_status {
         let snapshot = &$snapshot;
         let message = &snapshot.session.notification.message;
         assert!(matches!(message, Some($expected)), "{message:?}");
-        $(assert_eq!(snapshot.clock.state, laggard_live::ClockState::$clock);)?
+        $(assert_eq!(snapshot.clock.state, laggard_view::ClockState::$clock);)?
     }};
 }
 

@@ -6,10 +6,10 @@
 use std::{sync::Arc, time::Duration};
 
 use allocation_counter::{AllocationInfo, measure};
-use laggard_live::{
-    AutoPause, CallerKind, ClockState, ExternalCall, LaboratoryOptions, PausedClockPolicy, spawn,
-};
 use laggard_run::{CommandSource, Timeline};
+use laggard_session::{
+    AutoPause, CallerKind, ExternalCall, PausedClockPolicy, SessionOptions, spawn,
+};
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
     action::{ClientOperation, ClientSpec, Command, KeyOperation},
@@ -17,6 +17,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_testkit::{UnlessHalted as _, scenario};
+use laggard_view::ClockState;
 
 const MESSAGES: u64 = 20_000;
 /// The measured number of allocations for 1,000 messages, including the ledger, the journal, the
@@ -97,7 +98,7 @@ fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
     let calls = async |keys| {
         let (handle, _) = spawn(
             slow_cluster(""),
-            LaboratoryOptions {
+            SessionOptions {
                 seed: Seed(1),
                 auto_pause: AutoPause::Never,
                 clock: ClockState::Stopped,
@@ -153,7 +154,7 @@ fn the_call_of_a_new_client_costs_the_same_however_many_keys_there_are() {
             .build()
             .expect("a runtime");
         let _entered = runtime.enter();
-        let options = LaboratoryOptions {
+        let options = SessionOptions {
             seed: Seed(1),
             auto_pause: AutoPause::Never,
             clock: ClockState::Stopped,

@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use laggard_live::{
-    AutoPause, ClockState, GoalProgress, Laboratory, LaboratoryOptions,
-    LaboratoryRequest as Request, Snapshot, Speed, encode_session, sentences::ReloadProblem,
-};
 use laggard_run::CommandSource;
+use laggard_session::{
+    AutoPause, LiveSession, SessionOptions, SessionRequest as Request, encode_session,
+};
 use laggard_sim::{
     ClientId, KeyId, NodeId, RunPosition, SimDuration, SimTime,
     action::{ClientOperation, Command, KeyOperation, NodeFault},
     data::Value,
 };
 use laggard_testkit::scenario;
+use laggard_view::{ClockState, GoalProgress, Snapshot, Speed, sentences::ReloadProblem};
 
 const CLUSTER: &str = "title: T
 cluster: {replicas: [ams, bern, cork]}
@@ -32,29 +32,29 @@ const SCRIPT: &str = "script:
   - say: The end.
 ";
 
-fn open(text: &str) -> Laboratory {
+fn open(text: &str) -> LiveSession {
     let scenario = Arc::new(scenario(text));
-    let start = LaboratoryOptions {
+    let start = SessionOptions {
         seed: scenario.seed,
         auto_pause: AutoPause::Never,
         clock: ClockState::Stopped,
     };
-    Laboratory::opened(scenario, start)
+    LiveSession::opened(scenario, start)
 }
 
-/// Handles `request`, and runs until the laboratory has nothing left to do for it.
-fn handle(laboratory: &mut Laboratory, request: Request) {
-    drop(laboratory.handle(request));
-    drop(laboratory.run_to_completion(1_000, 1_000_000, |_| ()));
+/// Handles `request`, and runs until the session has nothing left to do for it.
+fn handle(live: &mut LiveSession, request: Request) {
+    drop(live.handle(request));
+    drop(live.run_to_completion(1_000, 1_000_000, |_| ()));
 }
 
 /// Opens the preset, and plays its script up to the given sentence.
-fn at_sentence(text: &str, sentence: usize) -> Laboratory {
-    let mut laboratory = open(text);
+fn at_sentence(text: &str, sentence: usize) -> LiveSession {
+    let mut live = open(text);
     for _ in 0..sentence {
-        handle(&mut laboratory, Request::NextSentence);
+        handle(&mut live, Request::NextSentence);
     }
-    laboratory
+    live
 }
 
 fn user_command(command: Command) -> Request {
@@ -76,10 +76,10 @@ fn wait(millis: u64) -> Request {
     Request::Wait(SimDuration::millis(millis))
 }
 
-fn reload(laboratory: &mut Laboratory, text: &str) -> Snapshot {
+fn reload(live: &mut LiveSession, text: &str) -> Snapshot {
     let scenario = Arc::new(scenario(text));
-    drop(laboratory.handle(Request::Reload(Arc::clone(&scenario), scenario.seed)));
-    let snapshot = laboratory.snapshot();
+    drop(live.handle(Request::Reload(Arc::clone(&scenario), scenario.seed)));
+    let snapshot = live.snapshot();
     assert!(Arc::ptr_eq(&snapshot.scenario, &scenario));
     snapshot
 }
@@ -200,8 +200,8 @@ fn the_author_stays_at_the_sentence_whatever_changes_around_it() {
             None,
         ),
     ] {
-        let mut laboratory = at_sentence(&text, 3);
-        let snapshot = reload(&mut laboratory, &text.replace(from, to));
+        let mut live = at_sentence(&text, 3);
+        let snapshot = reload(&mut live, &text.replace(from, to));
         assert_eq!(
             (sentence_of(&snapshot), problems(&snapshot)),
             (sentence, &[][..]),
@@ -216,11 +216,11 @@ fn the_playhead_keeps_its_distance_from_the_sentence() {
     let text = format!("{CLUSTER}{SCRIPT}");
     for latency in [50, 900] {
         let changed = text.replace("200ms", &format!("{latency}ms"));
-        let mut laboratory = at_sentence(&text, 3);
+        let mut live = at_sentence(&text, 3);
         let mut expected = at_sentence(&changed, 3);
-        handle(&mut laboratory, wait(30));
+        handle(&mut live, wait(30));
         handle(&mut expected, wait(30));
-        let snapshot = reload(&mut laboratory, &changed);
+        let snapshot = reload(&mut live, &changed);
         assert_eq!(state(&snapshot), state(&expected.snapshot()));
         assert_eq!(millis(snapshot.view.position.time), latency + 30);
     }
@@ -234,14 +234,14 @@ fn a_running_script_goes_on_to_its_next_sentence() {
         (5, ClockState::Stopped),
         (1, ClockState::Running),
     ] {
-        let mut laboratory = at_sentence(&text, 3);
-        let began = laboratory.timeline().position().time;
-        drop(laboratory.handle(Request::NextSentence));
-        laboratory.advance(began + SimDuration::secs(2), 1_000);
+        let mut live = at_sentence(&text, 3);
+        let began = live.timeline().position().time;
+        drop(live.handle(Request::NextSentence));
+        live.advance(began + SimDuration::secs(2), 1_000);
         if clock == ClockState::Stopped {
-            drop(laboratory.handle(Request::Pause));
+            drop(live.handle(Request::Pause));
         }
-        let snapshot = reload(&mut laboratory, &text.replace("3s", &format!("{pause}s")));
+        let snapshot = reload(&mut live, &text.replace("3s", &format!("{pause}s")));
         assert_eq!(
             snapshot.view.position.time,
             began + SimDuration::secs(pause.min(2))
@@ -255,8 +255,8 @@ fn a_running_script_goes_on_to_its_next_sentence() {
             }
         );
 
-        handle(&mut laboratory, Request::Frame);
-        let snapshot = laboratory.snapshot();
+        handle(&mut live, Request::Frame);
+        let snapshot = live.snapshot();
         assert_eq!(
             (sentence_of(&snapshot), snapshot.view.position.time),
             (Some("The end."), began + SimDuration::secs(pause))
@@ -288,7 +288,7 @@ fn failed_claims_and_steps_are_reported_with_their_lines() {
 #[test]
 fn the_commands_of_the_user_are_left_out_and_the_report_says_so() {
     let text = format!("{CLUSTER}{SCRIPT}");
-    let mut laboratory = at_sentence(&text, 3);
+    let mut live = at_sentence(&text, 3);
     let mut expected = at_sentence(&text, 3);
     let crash = user_command(Command::Fault(NodeFault::Crash, NodeId(0)));
     let faster = Request::SetSpeed(Speed::NORMAL.faster());
@@ -299,20 +299,20 @@ fn the_commands_of_the_user_are_left_out_and_the_report_says_so() {
         operation(1, 1, 1, write("two")),
         faster,
     ] {
-        handle(&mut laboratory, request);
+        handle(&mut live, request);
     }
     handle(&mut expected, wait(500));
 
-    let snapshot = reload(&mut laboratory, &text);
+    let snapshot = reload(&mut live, &text);
     assert_eq!(state(&snapshot), state(&expected.snapshot()));
     assert_eq!(problems(&snapshot), [ReloadProblem::OwnCommandsGone]);
     assert_eq!(snapshot.clock.speed, Speed::NORMAL.faster());
-    assert_eq!(problems(&reload(&mut laboratory, &text)), []);
+    assert_eq!(problems(&reload(&mut live, &text)), []);
 }
 
 #[test]
 fn the_playhead_stays_in_the_past_and_lost_branches_are_reported() {
-    let mut laboratory = open(CLUSTER);
+    let mut live = open(CLUSTER);
     let back = || Request::SeekTime(SimTime(400_000_000));
     for (value, delay) in [("ida", 1_000), ("tom", 500)] {
         for request in [
@@ -321,11 +321,11 @@ fn the_playhead_stays_in_the_past_and_lost_branches_are_reported() {
             wait(1_500),
             back(),
         ] {
-            handle(&mut laboratory, request);
+            handle(&mut live, request);
         }
     }
 
-    let snapshot = reload(&mut laboratory, &CLUSTER.replace("200ms", "300ms"));
+    let snapshot = reload(&mut live, &CLUSTER.replace("200ms", "300ms"));
     assert_eq!(millis(snapshot.view.position.time), 400);
     assert_eq!(millis(snapshot.playhead.branch_end.time), 2_400);
     assert_eq!(
@@ -339,9 +339,9 @@ fn an_attempt_begins_again_with_the_changed_goal() {
     let goal = "lesson: {minutes: 1, predict: P, rule: R., goal: {say: G., actions: 2, \
                 reached: {replica: bern, key: seat, holds: ida}, solution: [write: {by: ida, key: seat, value: ida}]}}";
     let text = format!("{CLUSTER}{goal}\n{}", SCRIPT.replace("say", "note"));
-    let mut laboratory = open(&text);
+    let mut live = open(&text);
     for request in [Request::Try, operation(0, 0, 0, write("tom")), wait(1_000)] {
-        handle(&mut laboratory, request);
+        handle(&mut live, request);
     }
     let progress = |snapshot: Snapshot| {
         snapshot
@@ -351,32 +351,29 @@ fn an_attempt_begins_again_with_the_changed_goal() {
     };
     let more = text.replace("actions: 2", "actions: 4");
     assert_eq!(
-        progress(reload(&mut laboratory, &more)),
+        progress(reload(&mut live, &more)),
         Some(GoalProgress::ActionsLeft(4))
     );
 }
 
 #[test]
 fn a_saved_session_keeps_its_playhead_and_its_future() {
-    let mut laboratory = open(CLUSTER);
+    let mut live = open(CLUSTER);
     for request in [
         wait(100),
         operation(0, 0, 0, write("ida")),
         wait(900),
         operation(1, 1, 0, write("tom")),
     ] {
-        handle(&mut laboratory, request);
+        handle(&mut live, request);
     }
 
-    let text = encode_session(laboratory.snapshot().run()).expect("a session");
-    let mut laboratory = open(&text);
-    handle(&mut laboratory, Request::SeekTime(SimTime(500_000_000)));
-    let before = state(&laboratory.snapshot());
+    let text = encode_session(live.snapshot().run()).expect("a session");
+    let mut live = open(&text);
+    handle(&mut live, Request::SeekTime(SimTime(500_000_000)));
+    let before = state(&live.snapshot());
     assert_eq!(
-        state(&reload(
-            &mut laboratory,
-            &text.replace("title: T", "title: U")
-        )),
+        state(&reload(&mut live, &text.replace("title: T", "title: U"))),
         before
     );
 }
@@ -384,7 +381,7 @@ fn a_saved_session_keeps_its_playhead_and_its_future() {
 #[test]
 fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() {
     let goal = "{say: G, reached: diverged, actions: 1, solution: [write: {key: row, value: 1}]}";
-    let mut laboratory = open(&format!(
+    let mut live = open(&format!(
         "{CLUSTER}lesson: {{minutes: 1, predict: P, rule: R, goal: {goal}}}\n"
     ));
     let action = KeyOperation::write(Value::text("ida"));
@@ -400,10 +397,9 @@ fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() 
         Request::ToEnd,
         Request::Undo,
     ] {
-        handle(&mut laboratory, request);
+        handle(&mut live, request);
         progress.extend(
-            laboratory
-                .snapshot()
+            live.snapshot()
                 .session
                 .goal_attempt
                 .map(|attempt| attempt.progress()),

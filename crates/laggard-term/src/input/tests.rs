@@ -7,15 +7,13 @@
 
 use std::time::Duration;
 
+use laggard_support::Platform;
 use serde_json::{Map, Value};
 use tokio::{sync::mpsc::channel, time::sleep};
 
 use super::{InputEvent, InputStream, sequence::key_event};
 use crate::{
-    platform::{
-        Platform,
-        events::{KeyCode, KeyModifiers},
-    },
+    platform::events::{KeyCode, KeyModifiers},
     theme::{ColourDepth, ThemeKind},
 };
 

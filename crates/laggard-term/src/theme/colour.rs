@@ -2,10 +2,10 @@
 
 use std::sync::LazyLock;
 
+use laggard_support::Platform;
 use ratatui::style::Color;
 
 use super::terminal_name::is_monochrome;
-use crate::platform::Platform;
 
 /// How many colours the terminal has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,8 +1,9 @@
 //! The choice between Unicode and plain ASCII, which is for fonts and terminals without box lines.
 //! Some terminals for East Asian text draw box lines two columns wide, and need ASCII too.
 
+use laggard_support::Platform;
+
 use super::{is_simple_console, palette::PALETTE};
-use crate::platform::Platform;
 
 /// What `--glyphs` chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]

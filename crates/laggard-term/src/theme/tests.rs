@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use laggard_support::text::compact_value;
+use laggard_support::{Platform, text::compact_value};
 use laggard_testkit_core::proptest_config;
 use proptest::prelude::*;
 use ratatui::{
@@ -16,7 +16,7 @@ use super::{
     palette::{GREY, NAMED_COLOURS, PALETTE, Swatch},
     *,
 };
-use crate::{platform::Platform, svg::svg};
+use crate::svg::svg;
 
 const ROLES: [ColourRole; 8] = [
     ColourRole::Text,

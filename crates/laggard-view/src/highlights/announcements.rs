@@ -14,7 +14,7 @@ use crate::{
     snapshot::{
         Snapshot,
         highlight::{Alarm, Announcement, Place, Topic},
-        verdict::{Verdict, VerdictKind},
+        verdict::{OperationVerdict, VerdictKind},
     },
 };
 
@@ -201,7 +201,7 @@ impl Snapshot {
     }
 
     /// Returns false once the cards no longer show what a verdict is about.
-    fn stands(&self, operation: &RunOperation, verdict: &Verdict) -> bool {
+    fn stands(&self, operation: &RunOperation, verdict: &OperationVerdict) -> bool {
         match &verdict.kind {
             VerdictKind::Lost(_) => !self.is_written_since(operation.key, verdict.step),
             VerdictKind::Mitigation(_) => {

@@ -53,7 +53,7 @@ impl ReloadProblem {
 
     /// Returns true if the new run lacks commands that the journal of the old run can still replay.
     #[cfg(not(target_family = "wasm"))]
-    pub(crate) fn loses_commands(&self) -> bool {
+    pub fn loses_commands(&self) -> bool {
         matches!(self, Self::OwnCommandsGone | Self::TooLong)
     }
 }

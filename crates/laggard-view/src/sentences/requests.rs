@@ -63,7 +63,7 @@ pub enum CallError {
     /// The simulation refused the command.
     #[error("{}", refusal_text(.0))]
     Refused(#[from] CommandError),
-    /// The laboratory has ended.
+    /// The session has ended.
     #[error("The cluster is shutting down.")]
     Closed,
 }

@@ -1,4 +1,4 @@
-//! The messages of the status line, which say what the laboratory did or why it could not.
+//! The messages of the status line, which say what the session did or why it could not.
 
 use laggard_run::{CannotTravel, check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{CommandError, Flood, SimDuration, SimTime, action::Command};
@@ -7,8 +7,8 @@ use thiserror::Error;
 use laggard_explain::EndlessWait;
 use laggard_explain::sentences::{command_error_text, short_duration};
 
-/// The longest virtual time for which the laboratory searches for the next anomaly.
-pub(crate) const ANOMALY_SEARCH_LIMIT: SimDuration = SimDuration::secs(60);
+/// The longest virtual time for which the session searches for the next anomaly.
+pub const ANOMALY_SEARCH_LIMIT: SimDuration = SimDuration::secs(60);
 
 /// The first sentence of [`StatusMessage::RunsDiffer`].
 pub const RUNS_DIFFER: &str = "The two runs first differ here.";

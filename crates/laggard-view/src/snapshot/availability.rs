@@ -162,7 +162,7 @@ impl Snapshot {
     /// Returns the replicas of `side` that are the most likely to serve an operation on the focused
     /// key, in order. There is at least one. The probes behind [`Self::side_availability`] decide,
     /// so these replicas do what the side's label promises.
-    pub(crate) fn best_contacts(&self, side: &[NodeId], kind: OperationKind) -> Vec<NodeId> {
+    pub fn best_contacts(&self, side: &[NodeId], kind: OperationKind) -> Vec<NodeId> {
         let mut candidates = self.possible_contacts(side);
         candidates.retain(|node| !self.view.settings.is_index(*node));
         if candidates.is_empty() {

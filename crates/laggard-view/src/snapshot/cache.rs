@@ -17,18 +17,20 @@ use crate::diagram::{
 };
 use crate::{chart::ChartCache, forecast::ArrivalForecaster, sentences::Headline};
 
+/// What the snapshots of one run carry over from each to the next.
 #[derive(Debug, Default)]
-pub(crate) struct SnapshotCache {
+pub struct SnapshotCache {
     pub(crate) events: EventLineCache,
     pub(crate) arrivals: ArrivalCache,
-    pub(crate) rest: RestCache,
+    /// Whether the run has come to rest, and when.
+    pub rest: RestCache,
     pub(crate) answers: Arc<Mutex<AnswerCache>>,
     /// The last published copies, oldest first.
     copies: Vec<Arc<Timeline>>,
 }
 
 /// Answers that stay valid for many snapshots. Readers of snapshots compute them, and the
-/// laboratory never takes their lock.
+/// session never takes their lock.
 #[derive(Debug, Default)]
 pub(crate) struct AnswerCache {
     pub(crate) forecasts: ForecastCache,
@@ -82,7 +84,7 @@ const MAX_COPIES: usize = 3;
 impl SnapshotCache {
     /// Discards what follows from the past. Call this whenever the playhead has moved back or the
     /// past has changed.
-    pub(crate) fn forget_past(&mut self) {
+    pub fn forget_past(&mut self) {
         self.events = EventLineCache::default();
         self.arrivals = ArrivalCache::default();
         self.rest = RestCache::default();

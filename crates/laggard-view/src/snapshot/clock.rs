@@ -13,7 +13,7 @@ pub struct ClockView {
     /// Whether the clock is running.
     pub state: ClockState,
     /// See [`Self::pause`].
-    pub(crate) pause_kind: PauseKind,
+    pub pause_kind: PauseKind,
     /// True if the OK of a typed write may begin a [countdown](PauseKind::Countdown).
     pub is_ready: bool,
     /// True if the clock runs, but nothing visible will happen before the next command. No further
@@ -29,7 +29,7 @@ pub struct ClockView {
     /// The awaited event or condition, in words.
     pub run_until: Option<String>,
     /// The target that the script waits for.
-    pub(crate) script_target: Option<Box<RunTarget>>,
+    pub script_target: Option<Box<RunTarget>>,
     /// The anomaly that will stop the clock, if a breakpoint is set.
     pub breakpoint: Option<BreakpointTarget>,
 }

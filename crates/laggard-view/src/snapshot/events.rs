@@ -71,7 +71,7 @@ impl EventLineCache {
 }
 
 /// Returns the newest event lines after a step, newest first.
-pub(crate) fn events_since(timeline: &Timeline, after_step: u64) -> Vec<EventLine> {
+pub fn events_since(timeline: &Timeline, after_step: u64) -> Vec<EventLine> {
     let facts = timeline
         .fact_log()
         .facts()

@@ -37,7 +37,7 @@ impl FindingsView {
     }
 }
 
-pub(crate) fn verdicts_on_demand(
+pub(super) fn verdicts_on_demand(
     run: &Arc<Timeline>,
     checker: ConsistencyChecker,
 ) -> LazyValue<Vec<PropertyVerdict>> {

@@ -8,7 +8,7 @@ use laggard_sim::{
 };
 
 use crate::{
-    class::participants::AnswerState,
+    audience::AnswerState,
     snapshot::{Snapshot, step_focus::answering_step},
 };
 

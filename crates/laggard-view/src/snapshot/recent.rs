@@ -155,7 +155,7 @@ impl Snapshot {
 
 /// Returns when the last mark of a dropped message leaves the screen, or `None` if there is no mark.
 /// Periodic anti-entropy gets none.
-pub(crate) fn end_of_recent_drops(timeline: &Timeline) -> Option<SimTime> {
+pub fn end_of_recent_drops(timeline: &Timeline) -> Option<SimTime> {
     let is_periodic = timeline.simulation().settings().anti_entropy.is_periodic();
     let mut drops = recent_drops(timeline).into_iter();
     let last = drops.find(|dropped| !is_periodic || !dropped.kind.is_gossip())?;

@@ -46,7 +46,7 @@ struct RestForecast {
 
 /// Keeps what is known about the rest that follows the last command.
 #[derive(Debug, Default)]
-pub(crate) struct RestCache {
+pub struct RestCache {
     forecast: Cell<Option<RestForecast>>,
     /// The numbers of commands and of anomalies, and the time of the snapshot since which the screen
     /// has been idle. A write may be found lost while only heartbeats flow.
@@ -55,7 +55,7 @@ pub(crate) struct RestCache {
 
 impl RestCache {
     /// Returns true if the screen of a quiescent run will still change without a command.
-    pub(crate) fn will_change(&self, timeline: &Timeline) -> bool {
+    pub fn will_change(&self, timeline: &Timeline) -> bool {
         let simulation = timeline.simulation();
         // These may lie far beyond the horizon.
         if simulation.will_purge() || may_give_up_connecting(simulation) {
@@ -75,7 +75,7 @@ impl RestCache {
     }
 
     /// Returns [`ClockView::shown_time`](super::ClockView::shown_time) for a new snapshot.
-    pub(crate) fn shown_time(&mut self, timeline: &Timeline, is_idle: bool) -> SimTime {
+    pub fn shown_time(&mut self, timeline: &Timeline, is_idle: bool) -> SimTime {
         let counts = (
             command_count(timeline),
             timeline.ledger().anomalies().count(),

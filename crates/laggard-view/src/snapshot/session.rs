@@ -6,7 +6,7 @@ use laggard_sim::scenario::{Drawing, Scenario};
 
 use crate::{goal::GoalAttempt, notification::Notification, reload_report::ReloadReport};
 
-/// What the user does with the run, and what the laboratory has to tell the user.
+/// What the user does with the run, and what the session has to tell the user.
 #[derive(Debug, Clone, Default)]
 pub struct SessionView {
     /// The user's attempt to reach the goal of the lesson, if there is one.

@@ -17,8 +17,7 @@ use super::{
     mitigation::MitigationKind,
     verdict::VerdictKind,
 };
-use crate::class::participants::NAME_PREFIX;
-use crate::command_label::replaces_label;
+use crate::{audience::NAME_PREFIX, command_label::replaces_label};
 
 /// The number of recent commands that are searched, which keeps a frame cheap.
 const MAX_COMMANDS: usize = 32;

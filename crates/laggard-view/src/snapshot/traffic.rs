@@ -73,7 +73,7 @@ impl Snapshot {
     }
 
     /// Returns true if the latest operations came too quickly to follow by eye, and only just now.
-    pub(crate) fn has_recent_burst(&self) -> bool {
+    pub fn has_recent_burst(&self) -> bool {
         let now = self.run.position().time;
         let mut newest_first = self.operations.operations.iter().rev();
         newest_first

@@ -12,14 +12,14 @@ use crate::incident::{Incident, IncidentKind};
 
 /// What is remarkable about the outcome of an operation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Verdict {
+pub struct OperationVerdict {
     /// What has happened.
     pub kind: VerdictKind,
     /// The step of the run in which it happened. A write may be lost long after its answer.
     pub step: u64,
 }
 
-/// What a [`Verdict`] says.
+/// What a [`OperationVerdict`] says.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum VerdictKind {
     /// The operation has failed, or an attempt that its client will repeat.
@@ -59,19 +59,19 @@ impl Snapshot {
     /// Returns the verdict on an operation, or `None` if it waits or has simply succeeded.
     ///
     /// An open question hides every verdict but a failure, which the client itself has seen.
-    pub fn verdict_on(&self, operation: &RunOperation) -> Option<Verdict> {
+    pub fn verdict_on(&self, operation: &RunOperation) -> Option<OperationVerdict> {
         let verdict = self.recorded_verdict_on(operation)?;
         let VerdictKind::Anomaly(incident) = verdict.kind else {
             return Some(verdict);
         };
-        Some(Verdict {
+        Some(OperationVerdict {
             kind: VerdictKind::Anomaly(incident.narrowed_to_asked(&self.run)?),
             ..verdict
         })
     }
 
     /// Works like [`Self::verdict_on`], but also for a guarantee that the script does not speak of.
-    pub fn recorded_verdict_on(&self, operation: &RunOperation) -> Option<Verdict> {
+    pub fn recorded_verdict_on(&self, operation: &RunOperation) -> Option<OperationVerdict> {
         let failure = failure_of(operation);
         if self.script.has_question() {
             return failure;
@@ -133,18 +133,18 @@ impl Snapshot {
         })
     }
 
-    fn loss_of(&self, operation: &RunOperation) -> Option<Verdict> {
+    fn loss_of(&self, operation: &RunOperation) -> Option<OperationVerdict> {
         let write = operation.write().filter(|write| self.is_lost(*write))?;
         let logged = self.logged_losses().find(|loss| loss.write == Some(write));
         let position = logged.map_or(self.run.position(), |loss| loss.position);
-        Some(Verdict {
+        Some(OperationVerdict {
             kind: VerdictKind::Lost(write),
             step: position.step,
         })
     }
 
     /// Returns the verdict on an operation that has neither failed nor been lost.
-    fn verdict_on_result(&self, operation: &RunOperation) -> Option<Verdict> {
+    fn verdict_on_result(&self, operation: &RunOperation) -> Option<OperationVerdict> {
         let end = operation.returned.unwrap_or(operation.invoked).position;
         let incident = self.incident_of(operation);
         let position = incident.as_ref().map_or(end, |it| it.position.max(end));
@@ -163,20 +163,20 @@ impl Snapshot {
                 (VerdictKind::Mitigation(mitigation.clone()), position)
             }
         };
-        Some(Verdict {
+        Some(OperationVerdict {
             kind,
             step: position.step,
         })
     }
 }
 
-fn failure_of(operation: &RunOperation) -> Option<Verdict> {
+fn failure_of(operation: &RunOperation) -> Option<OperationVerdict> {
     let (outcome, position) = match (&operation.answer, &operation.attempts) {
         (Some(answer), _) => (answer, operation.returned?.position),
         (None, Some(attempts)) => (attempts.paused_after.as_ref()?, attempts.changed),
         (None, None) => return None,
     };
-    Some(Verdict {
+    Some(OperationVerdict {
         kind: VerdictKind::Failed(Failure::of(outcome)?),
         step: position.step,
     })

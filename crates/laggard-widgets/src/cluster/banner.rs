@@ -2,11 +2,9 @@
 //!
 //! Without colours, a band is hatched, because reverse video already marks the newest value.
 
-use laggard_live::Highlight;
-use laggard_term::{
-    paint::{cells, wrap_words},
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::{cells, wrap_words};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Highlight;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},

@@ -18,10 +18,10 @@ mod rails;
 mod step_label;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Highlight, OutdatedEntry, Place, Snapshot, TraceSide, TraceStep};
 use laggard_sim::{CacheId, NodeId, cache::CacheEventKind};
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{Highlight, OutdatedEntry, Place, Snapshot, TraceSide, TraceStep};
 use ratatui::{
     buffer::Buffer,
     layout::{

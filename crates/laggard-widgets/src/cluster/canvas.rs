@@ -1,6 +1,6 @@
 //! Draws text and lines at any position inside an area. Whatever would leave the area is cut off.
 
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},

@@ -1,10 +1,10 @@
 //! One replica as a block in the colour of its value, with its version in the footer.
 
-use laggard_support::text::{clip, join};
-use laggard_term::{
-    paint::{cells, wrap_words},
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::{clip, join},
+    text_layout::{cells, wrap_words},
 };
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Margin, Rect, Size},

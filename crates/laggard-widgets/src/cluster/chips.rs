@@ -6,7 +6,6 @@
 use std::collections::BTreeSet;
 
 use laggard_explain::MessageLabel;
-use laggard_live::{DroppedMessage, RepairMechanism, SeveredCopy, Snapshot};
 use laggard_sim::{
     ActorId, DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId,
     action::AntiEntropySchedule,
@@ -15,6 +14,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
+use laggard_view::{DroppedMessage, RepairMechanism, SeveredCopy, Snapshot};
 use ratatui::text::Span;
 
 use super::key_view::{KeyView, colour_of};

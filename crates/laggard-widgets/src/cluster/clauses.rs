@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use laggard_explain::sentences::{is_second_person, possessive, short_duration, short_name};
-use laggard_live::{OperationPart, Snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     KeyId, OperationOutcome,
@@ -12,6 +11,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{OperationPart, Snapshot};
 use ratatui::{style::Modifier, text::Span};
 
 use super::{key_view::colour_of, labels::ValueLabels};

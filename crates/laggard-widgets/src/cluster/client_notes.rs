@@ -1,11 +1,11 @@
 //! The words at a client about its place in the network: its cuts, and the losses that the user has
 //! ordered.
 
-use laggard_live::Snapshot;
 use laggard_sim::{
     ClientId, ClientView,
     net::{ClientCut, ClientMessage},
 };
+use laggard_view::Snapshot;
 
 /// What will happen to the messages of a client.
 pub(super) struct ClientNote {

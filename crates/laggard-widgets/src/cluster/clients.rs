@@ -7,10 +7,10 @@ mod draw;
 mod line;
 mod words;
 
-use laggard_live::{Highlights, Snapshot};
 use laggard_sim::SharedSort;
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
+use laggard_view::{Highlights, Snapshot};
 
 use super::{
     acting_client::{ActingClient, MAX_NAME_WIDTH},

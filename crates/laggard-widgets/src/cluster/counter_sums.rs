@@ -6,7 +6,8 @@ use laggard_sim::{
     KeyId, NodeId,
     data::{CrdtUpdate, Value, ValueKind, Version},
 };
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::ColourRole;
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},

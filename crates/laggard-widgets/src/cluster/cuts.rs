@@ -1,9 +1,9 @@
 //! Names the single links that are cut.
 
-use laggard_live::Highlight;
 use laggard_sim::{LinkCut, NodeId};
 use laggard_support::text::pluralize;
 use laggard_term::theme::ColourRole;
+use laggard_view::Highlight;
 
 use super::scene::Scene;
 use crate::drawn::Statement;

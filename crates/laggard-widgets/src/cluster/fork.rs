@@ -17,18 +17,15 @@ mod within;
 use std::collections::BTreeSet;
 
 use laggard_explain::cause::Conflict;
-use laggard_live::Snapshot;
 use laggard_run::check::WriteRecord;
 use laggard_sim::{
     ActorId,
     data::{Version, VersionVector},
     scenario::Drawing,
 };
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,

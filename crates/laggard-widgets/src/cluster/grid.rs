@@ -21,13 +21,13 @@ mod flights;
 mod square;
 mod walls;
 
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
     canvas::Canvas, legend::Legend, placement::Placement, quorum::Quorums, scene::Scene,
-    sides::Sides, value_groups::ValueGroups,
+    sides::SideLetters, value_groups::ValueGroups,
 };
 use crate::spacing::row_if;
 use cell::{Cells, is_card};
@@ -57,7 +57,7 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
     let square = Square::new(scene, room);
     let value_groups = ValueGroups::of(scene);
     let quorums = Quorums::of(scene);
-    let sides = Sides::of(scene);
+    let sides = SideLetters::of(scene);
 
     let cells = Cells {
         scene,

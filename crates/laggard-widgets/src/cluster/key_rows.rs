@@ -8,7 +8,8 @@
 //! ```
 
 use laggard_sim::KeyId;
-use laggard_term::{paint::cells, theme::Styles};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::Styles;
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{

@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{CommitState, ReplicaFreshness, Snapshot, TraceSide};
 use laggard_sim::{
     KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
     action::Membership,
@@ -12,6 +11,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{CommitState, ReplicaFreshness, Snapshot, TraceSide};
 use ratatui::text::Line;
 
 use super::{

@@ -1,9 +1,9 @@
 //! Short labels for the values of a key. A long value is reduced to the part in which the values
 //! differ.
 
-use laggard_live::{Snapshot, suggest_values};
 use laggard_sim::{KeyId, data::Value};
 use laggard_support::text::{clip, compact_value};
+use laggard_view::{Snapshot, suggest_values};
 use serde_json::{Map, Value as Json};
 use unicode_width::UnicodeWidthStr;
 

@@ -1,6 +1,6 @@
 //! A few words in the block letters of the cards, for the question of a lesson and its choices.
 
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},

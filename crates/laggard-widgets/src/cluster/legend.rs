@@ -7,10 +7,10 @@
 mod curve;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Highlight, Place};
 use laggard_sim::{NodeId, NodeStatus, SharedSort};
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{Highlight, Place};
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -30,7 +30,7 @@ use super::{
     printed::last_line,
     quorum::{NO_OVERLAP, Quorums},
     scene::{Scene, is_grid},
-    sides::Sides,
+    sides::SideLetters,
     transfer::Transfer,
     value_groups::{ValueGroup, ValueGroups},
 };
@@ -93,7 +93,7 @@ pub(super) struct Legend<'a> {
     /// The clients that are not drawn at their cards, the newest first.
     clients: &'a [&'a ClientLine],
     quorums: &'a Quorums<'a>,
-    sides: &'a Sides,
+    sides: &'a SideLetters,
     /// A stack needs no counts.
     counts: Option<GridCounts<'a>>,
     /// True if cards stand directly above the first row, which therefore has no chips.
@@ -159,7 +159,7 @@ impl<'a> Legend<'a> {
         scene: &'a Scene<'a>,
         clients: &'a [&'a ClientLine],
         quorums: &'a Quorums<'a>,
-        sides: &'a Sides,
+        sides: &'a SideLetters,
     ) -> Self {
         Self {
             scene,

@@ -6,7 +6,7 @@
 
 use std::{collections::BTreeMap, ops::Range, sync::LazyLock};
 
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},

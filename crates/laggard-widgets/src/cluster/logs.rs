@@ -16,12 +16,10 @@ pub(super) mod log_strip;
 mod notes;
 
 use laggard_explain::sentences::possessive;
-use laggard_live::Snapshot;
 use laggard_sim::{KeyId, NodeId, protocol::LogView};
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,

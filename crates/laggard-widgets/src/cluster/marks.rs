@@ -1,9 +1,9 @@
 //! The marks of replicas in a grid or a stack. The legend explains each by its shortest form.
 
-use laggard_live::{Highlight, Place};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::NodeId;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Highlight, Place};
 use ratatui::{
     style::Style,
     text::{Line, Span},

@@ -20,9 +20,9 @@ mod traffic;
 pub(super) mod walls;
 pub(super) mod wire;
 
-use laggard_live::Highlight;
 use laggard_sim::SharedSort;
 use laggard_term::theme::ColourRole;
+use laggard_view::Highlight;
 use ratatui::{
     layout::Rect,
     style::{Modifier, Style},

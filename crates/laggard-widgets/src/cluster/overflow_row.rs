@@ -1,14 +1,14 @@
-//! The row that names the [highlights](laggard_live::Highlights) for which the picture had no room.
+//! The row that names the [highlights](laggard_view::Highlights) for which the picture had no room.
 //!
 //! ```text
 //! Cleo's read at e REFUSED · e DOWN · 2 links cut +3 more
 //! ```
 
 use laggard_explain::sentences::short_name;
-use laggard_live::{Highlight, OperationPart, Place, Snapshot, VerdictKind};
 use laggard_sim::{ClientId, LinkCut, NodeId, OperationId, SharedSort};
 use laggard_support::text::{clip, join, pluralize};
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Highlight, OperationPart, Place, Snapshot, VerdictKind};
 use ratatui::text::{Line, Span};
 
 use super::{
@@ -17,7 +17,7 @@ use super::{
     client_notes::ClientNote,
     verdict::{banner_of, operation_subject},
 };
-use crate::{drawn::Statement, lanes::verdict::Verdict, outage_label::OutageLabel};
+use crate::{drawn::Statement, lanes::verdict::LaneVerdict, outage_label::OutageLabel};
 
 /// More links or replicas than this are counted.
 const MAX_NAMES: usize = 4;
@@ -28,13 +28,13 @@ const MAX_SUBJECT_WIDTH: usize = 14;
 type Forms = [Line<'static>; 3];
 
 /// The items that no picture has drawn, in one row.
-pub struct UntoldRow<'a> {
+pub struct OverflowRow<'a> {
     words: Clauses<'a>,
     /// The items that are told together, the most important first.
     groups: Vec<Vec<Highlight>>,
 }
 
-impl<'a> UntoldRow<'a> {
+impl<'a> OverflowRow<'a> {
     /// Creates the row for `items`, which are in the order of the snapshot's highlights.
     pub fn new(snapshot: &'a Snapshot, items: &[Highlight], styles: Styles<'a>) -> Self {
         let outage = |node| OutageLabel::of_replica(snapshot.view.replica(node));
@@ -114,7 +114,7 @@ impl<'a> UntoldRow<'a> {
         let Some(operation) = snapshot.operations.operation(op) else {
             return Forms::default();
         };
-        let word = verdict.map(|kind| Verdict::new(kind, snapshot).span(" ", styles));
+        let word = verdict.map(|kind| LaneVerdict::new(kind, snapshot).span(" ", styles));
         let clause = self.words.operation(operation, OperationPart::Whole, word);
         let subject = clause.subject.clone().unwrap_or_default();
         let line = |detail| {
@@ -124,9 +124,9 @@ impl<'a> UntoldRow<'a> {
         };
         let shortest = if let Some(kind) = verdict {
             let subjects = operation_subject(operation, snapshot);
-            let word = Verdict {
+            let word = LaneVerdict {
                 word: kind.word().to_owned(),
-                ..Verdict::new(kind, snapshot)
+                ..LaneVerdict::new(kind, snapshot)
             };
             self.judged(short_subject(&subjects), word.span(" ", styles))
         } else {

@@ -1,9 +1,9 @@
 //! The strip at the bottom of a card, with the program's status and the last line that it has printed.
 //! Every card of a program has it, so that no card changes its size when a line is printed.
 
-use laggard_live::Snapshot;
 use laggard_support::text::{clip, join};
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,

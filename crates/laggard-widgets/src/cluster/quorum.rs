@@ -5,11 +5,11 @@
 use std::cmp::Reverse;
 
 use laggard_explain::sentences::possessive;
-use laggard_live::{OutdatedReply, Snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     NodeId, OperationOutcome, SharedSort, action::Membership, protocol::leaderless::policy::Quorum,
 };
+use laggard_view::{OutdatedReply, Snapshot};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{

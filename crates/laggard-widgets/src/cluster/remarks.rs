@@ -1,10 +1,10 @@
 //! The line that names what a row of cards cannot draw: sides without a card, and links without a
 //! wire of their own.
 
-use laggard_live::Highlight;
 use laggard_sim::NodeId;
 use laggard_support::text::pluralize;
 use laggard_term::theme::ColourRole;
+use laggard_view::Highlight;
 
 use super::{cuts, network::links::Link, placement::Placement, scene::Scene};
 use crate::drawn::Statement;

@@ -21,13 +21,16 @@
 
 use std::collections::BTreeSet;
 
-use laggard_live::Highlight;
 use laggard_sim::{
     KeyId, NodeId, RingView, TransferKind,
     scenario::{MoveKind, RingRange, ScriptStep, StepAction},
 };
-use laggard_support::text::{clip, join, pluralize};
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{
+    text::{clip, join, pluralize},
+    text_layout::cells,
+};
+use laggard_term::theme::ColourRole;
+use laggard_view::Highlight;
 use ratatui::{buffer::Buffer, layout::Rect, text::Line};
 use unicode_width::UnicodeWidthStr;
 
@@ -37,8 +40,10 @@ use super::{
     scene::Scene,
     strip::replica_cell,
 };
-use crate::spacing::split_top;
-use crate::{clipping::clip_replica, spacing::row_if};
+use crate::{
+    clipping::clip_replica,
+    spacing::{row_if, split_top},
+};
 
 /// The rows of the ring with one key.
 pub(super) const MIN_RING_HEIGHT: u16 = 2;

@@ -16,10 +16,10 @@
 
 mod low;
 
-use laggard_live::{Highlight, Place};
 use laggard_sim::{NodeId, data::Value};
-use laggard_support::text::join;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::join, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{Highlight, Place};
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Position, Rect},
@@ -49,7 +49,7 @@ use super::{
     ring::{KeyRing, MIN_RING_HEIGHT},
     scene::{CardLabels, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
-    verdict::Verdict,
+    verdict::CardVerdict,
     zones::draw_boxes,
 };
 use crate::{
@@ -487,7 +487,7 @@ impl<'a> CardRow<'a> {
 
     /// Returns the newest verdict if only a band across the screen has room for its block letters.
     /// While the user changes a link, the wires need the rows.
-    fn verdict_to_enlarge(&self, card_height: u16) -> Option<&Verdict<'a>> {
+    fn verdict_to_enlarge(&self, card_height: u16) -> Option<&CardVerdict<'a>> {
         let scene = self.scene;
         let verdict = scene.verdicts.first()?;
         let Place::Replica(node) = verdict.place else {

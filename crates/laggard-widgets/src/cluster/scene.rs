@@ -7,17 +7,15 @@ use std::{
 };
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{
-    Highlight, Highlights, Place, Snapshot,
-    sides::{Sides, in_usual_order, ring_places},
-};
 use laggard_sim::{
     KeyId, NodeId, SharedSort, SimDuration,
     protocol::{RoleKind, chain::ChainPosition},
 };
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{
+    Highlight, Highlights, Place, Snapshot,
+    sides::{Sides, in_usual_order, ring_places},
 };
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
@@ -34,7 +32,7 @@ use super::{
     logs::ReplicaLogs,
     placement::Placement,
     slide::Slide,
-    verdict::Verdict,
+    verdict::CardVerdict,
 };
 use crate::{
     drawn::Drawn, members::membership_words, outage_label::OutageLabel, role_label::RoleLabel,
@@ -91,7 +89,7 @@ pub(super) struct Scene<'a> {
     pub(super) fork: Option<Fork<'a>>,
     pub(super) highlights: &'a Highlights,
     /// The verdicts and alarms that belong on the cards of the shown keys, the newest first.
-    pub(super) verdicts: Vec<Verdict<'a>>,
+    pub(super) verdicts: Vec<CardVerdict<'a>>,
     pub(super) acting: Option<ActingClient>,
     /// The keys that the cards have had room for. It is empty until cards are drawn.
     pub(super) drawn_keys: RefCell<Vec<KeyId>>,
@@ -131,7 +129,7 @@ impl<'a> Scene<'a> {
         let announcements = scene.highlights.announcements.iter();
         let of_shown_keys = announcements.filter(|it| scene.view_of(it.key).is_some());
         scene.verdicts = of_shown_keys
-            .filter_map(|announcement| Verdict::of(announcement, snapshot))
+            .filter_map(|announcement| CardVerdict::of(announcement, snapshot))
             .collect();
         if !scene.has_cache() {
             let acting = scene.acting.as_ref();

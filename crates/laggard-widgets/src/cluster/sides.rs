@@ -9,14 +9,14 @@ use super::scene::Scene;
 /// The letters of the sides. `P`, `R` and `W` mark the primary and the members of quorums.
 const LETTERS: &str = "ABCDEFGHJKLMNSTUXYZ";
 
-pub(super) struct Sides {
+pub(super) struct SideLetters {
     /// The replicas of each side, the largest side first.
     pub(super) groups: Vec<Vec<NodeId>>,
     /// The index of each replica's side.
     index_of: Vec<usize>,
 }
 
-impl Sides {
+impl SideLetters {
     pub(super) fn of(scene: &Scene<'_>) -> Self {
         let mut groups = scene.sides(&scene.replicas);
         groups.shared_sort_by_key(|side| Reverse(side.len()));

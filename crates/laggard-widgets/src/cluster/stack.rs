@@ -1,10 +1,10 @@
 //! Arranges the cards of a narrow screen one below the other, with wires on their right and a
 //! [`Legend`] below.
 
-use laggard_live::Highlight;
 use laggard_sim::{NodeId, SharedSort};
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::Highlight;
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -22,7 +22,7 @@ use super::{
     placement::Placement,
     quorum::Quorums,
     scene::Scene,
-    sides::Sides,
+    sides::SideLetters,
 };
 use crate::spacing::row_if;
 
@@ -142,7 +142,7 @@ impl<'a> CardStack<'a> {
         } else {
             self.draw_arrivals(&mut canvas, &bodies);
         }
-        let sides = Sides::of(scene);
+        let sides = SideLetters::of(scene);
         let touches_cards = self
             .cards
             .iter()

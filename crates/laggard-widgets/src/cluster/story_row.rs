@@ -13,21 +13,21 @@
 //! neighbours imply, and last the oldest commands.
 
 use laggard_explain::sentences::CommandLabel;
-use laggard_live::{
-    Highlight, OperationPart, RepairMechanism, Snapshot, Story, StoryEntry, Topic, VerdictKind,
-};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     action::{Command, NodeFault},
     protocol::primary::PromotionCause,
 };
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{
+    Highlight, OperationPart, RepairMechanism, Snapshot, Story, StoryEntry, Topic, VerdictKind,
+};
 use ratatui::text::Line;
 
 use super::clauses::{Clause, Clauses, Detail};
 use crate::{
     drawn::{Drawn, Statement},
-    lanes::verdict::Verdict,
+    lanes::verdict::LaneVerdict,
 };
 
 /// No row has room for more entries than this.
@@ -205,7 +205,7 @@ impl<'a> StoryRow<'a> {
             snapshot, styles, ..
         } = self.words;
         let word = match verdict {
-            Some(kind) if !self.is_on_card(operation) => Verdict::new(kind, snapshot),
+            Some(kind) if !self.is_on_card(operation) => LaneVerdict::new(kind, snapshot),
             _ => return self.words.operation(operation, part, None),
         };
         // A verdict that has found no room on its card keeps the colour of its band.

@@ -1,8 +1,9 @@
 //! A strip of all replicas in ring order, for a key that only a few of them own.
 
-use laggard_live::Highlight;
 use laggard_sim::{NodeId, SharedSort};
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::ColourRole;
+use laggard_view::Highlight;
 use ratatui::{buffer::Buffer, layout::Rect, style::Style, text::Line, widgets::Widget};
 
 use super::{

@@ -1,11 +1,11 @@
 //! The banners of the current verdicts and alarms.
 
 use laggard_explain::sentences::{guarantee_text, possessive};
-use laggard_live::{
-    Alarm, Announcement, IncidentKind, MitigationKind, Place, Snapshot, Topic, VerdictKind,
-};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{ClientId, KeyId, NodeId, OperationOutcome, WriteId};
+use laggard_view::{
+    Alarm, Announcement, IncidentKind, MitigationKind, Place, Snapshot, Topic, VerdictKind,
+};
 
 use super::{
     banner::{Banner, Tone},
@@ -17,14 +17,14 @@ const MAX_VALUE_WIDTH: usize = 11;
 
 /// A verdict or an alarm that belongs on a card.
 #[derive(Debug, Clone)]
-pub(super) struct Verdict<'a> {
+pub(super) struct CardVerdict<'a> {
     pub(super) key: KeyId,
     pub(super) place: Place,
     pub(super) banner: Banner,
     topic: &'a Topic,
 }
 
-impl<'a> Verdict<'a> {
+impl<'a> CardVerdict<'a> {
     /// Returns `None` for an announcement that has no card.
     pub(super) fn of(announcement: &'a Announcement, snapshot: &Snapshot) -> Option<Self> {
         Some(Self {

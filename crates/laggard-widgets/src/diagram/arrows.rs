@@ -6,9 +6,10 @@
 
 use std::ops::Range;
 
-use laggard_live::diagram::{Actor, Arrow, Fate, Sign};
 use laggard_sim::SharedSort;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::ColourRole;
+use laggard_view::diagram::{Actor, Arrow, Fate, Sign};
 use ratatui::{layout::Position, style::Style, text::Span};
 
 use super::{

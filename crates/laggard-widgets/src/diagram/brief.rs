@@ -18,17 +18,16 @@ mod phrases;
 
 use std::{collections::BTreeMap, ops::Range, sync::Arc};
 
-use laggard_live::{
+use laggard_sim::{KeyId, SimDuration, SimTime, protocol::RoleKind};
+use laggard_support::{distinct, text::pluralize, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{
     Snapshot,
     diagram::{
         Actor, Content, Diagram, DiagramPart, Lifeline, Presence, RunDiagram, Sign, State,
         brief::{Brief, Line as BriefLine, LineKind, Room, Tally, Word},
     },
 };
-use laggard_sim::{KeyId, SimDuration, SimTime, protocol::RoleKind};
-use laggard_support::{distinct, text::pluralize};
-use laggard_term::{paint::cells, theme::ColourRole};
-use phrases::{Phrases, Tone};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -48,6 +47,7 @@ use super::{
     words::MAX_VALUE_WIDTH,
 };
 use crate::{cluster::colour_of, role_label::RoleLabel};
+use phrases::{Phrases, Tone};
 
 /// The rows of the names and of the first values.
 const HEAD_HEIGHT: u16 = 2;

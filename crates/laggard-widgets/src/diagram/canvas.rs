@@ -2,7 +2,8 @@
 
 use std::ops::Range;
 
-use laggard_term::{paint::cells, theme::readable_on};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::readable_on;
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},

@@ -1,7 +1,7 @@
 //! Gives each lifeline its column, and decides how much detail there is room for.
 
-use laggard_live::diagram::{Actor, Diagram, Lifeline, State};
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
+use laggard_view::diagram::{Actor, Diagram, Lifeline, State};
 use ratatui::layout::Rect;
 
 /// With fewer columns for each lifeline, clients become notes.

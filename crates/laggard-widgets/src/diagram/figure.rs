@@ -4,12 +4,13 @@
 //! The least width is found by experiment: the figure shrinks for as long as it keeps every word and
 //! every arrow that it has in unlimited room.
 
-use laggard_live::{
+use laggard_sim::scenario::Drawing;
+use laggard_support::text_layout::cells;
+use laggard_term::theme::Styles;
+use laggard_view::{
     Snapshot,
     diagram::{DiagramPart, brief::Brief},
 };
-use laggard_sim::scenario::Drawing;
-use laggard_term::{paint::cells, theme::Styles};
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},
@@ -17,7 +18,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    DiagramLayout, DiagramPicture, Timeline,
+    DiagramLayout, DiagramPicture, TimelineState,
     brief::{BriefForm, Widths},
 };
 use crate::cluster::ValueLabels;
@@ -46,7 +47,7 @@ pub struct FigureRoom {
 
 /// A message diagram for a slide or a page.
 #[derive(Debug)]
-pub struct Figure {
+pub struct DiagramFigure {
     /// Its cells, without blank rows or columns around them.
     pub buffer: Buffer,
     /// What it shows. The positions are those from before the blank cells were removed.
@@ -77,7 +78,7 @@ struct Drafter<'a> {
     saved_rows: u16,
 }
 
-impl Figure {
+impl DiagramFigure {
     /// Draws `part`, which is a diagram of `snapshot`. It has the full form if that fits `room`, or
     /// if the script asks for it.
     ///
@@ -90,7 +91,7 @@ impl Figure {
         styles: Styles<'_>,
         room: FigureRoom,
     ) -> Result<Self, TooNarrow> {
-        let mut picture = Timeline::default().full_picture(&part.run, snapshot, styles);
+        let mut picture = TimelineState::default().full_picture(&part.run, snapshot, styles);
         picture.first_row = Some(part.first_row);
         // A figure has no cards that show what all values have in common.
         for (.., labels) in &mut picture.words.keys {

@@ -1,12 +1,9 @@
 //! Draws the names, the lifelines and the walls.
 
-use laggard_live::diagram::{Actor, ActorState, Content, Presence, State};
 use laggard_sim::KeyId;
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::diagram::{Actor, ActorState, Content, Presence, State};
 use ratatui::{
     layout::{Position, Rect},
     style::Style,

@@ -1,13 +1,13 @@
 //! Draws what stands on or beside the lifelines. The chips of values come first, because arrows end
 //! at them. Everything else is a note, which takes the nearest room that the arrows have left.
 
-use laggard_live::diagram::{Actor, Banner, Content, Sign};
 use laggard_sim::{
     SharedSort,
     protocol::{RoleKind, chain::ChainPosition},
 };
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::diagram::{Actor, Banner, Content, Sign};
 use ratatui::text::Span;
 
 use super::{

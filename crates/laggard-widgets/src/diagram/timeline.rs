@@ -2,14 +2,14 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard_live::{
-    Highlight, Snapshot,
-    diagram::{Actor, Banner, ClockedEvent, Diagram, Presence, Row, RunDiagram, Selection},
-};
 use laggard_run::check::run_history::FaultKind;
 use laggard_sim::{NodeId, data::CausalOrder, scenario::Drawing};
 use laggard_support::text::join;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{
+    Highlight, Snapshot,
+    diagram::{Actor, Banner, ClockedEvent, Diagram, Presence, Row, RunDiagram, Selection},
+};
 use ratatui::{
     layout::{Position, Rect, Size},
     text::Line,
@@ -30,7 +30,7 @@ const CLOCKS_HEADING: &str = "Lamport";
 
 /// What the user has chosen in the diagram of a run.
 #[derive(Debug, Clone, Default)]
-pub struct Timeline {
+pub struct TimelineState {
     /// The id of the chosen row. It counts only while the playhead is at that row.
     pub chosen: Option<u64>,
     /// The id of the first row in view, if the user has scrolled.
@@ -72,7 +72,7 @@ pub struct Choices {
     pub chosen: Option<usize>,
 }
 
-impl Timeline {
+impl TimelineState {
     /// Returns true if a run has a diagram in `width` columns. Traffic has too many events for one.
     pub fn has_diagram(snapshot: &Snapshot, width: u16) -> bool {
         let caches = if snapshot.has_cache() {

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use laggard_live::diagram::{Arrow, Diagram};
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
+use laggard_view::diagram::{Arrow, Diagram};
 use ratatui::layout::Rect;
 
 /// The rows that stay in view below the chosen one.

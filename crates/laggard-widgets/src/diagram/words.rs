@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use laggard_live::diagram::{Content, Label};
 use laggard_sim::{KeyId, data::Value};
 use laggard_support::{
     distinct,
     text::{clip, join},
 };
+use laggard_view::diagram::{Content, Label};
 use unicode_width::UnicodeWidthStr;
 
 use crate::cluster::{ValueLabels, colour_of};

@@ -8,10 +8,10 @@
 //! ·   ·   █   ·   ·   ·   ·   ·   1 key
 //! ```
 
-use laggard_live::{Snapshot, drawings::Exchange};
 use laggard_sim::{KeyId, protocol::leaderless::TreeNodes};
 use laggard_support::text::pluralize;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Snapshot, drawings::Exchange};
 use ratatui::text::{Line, Span};
 
 use super::{table, version_chip};

@@ -11,13 +11,13 @@
 use std::collections::BTreeSet;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Snapshot, drawings::Merge};
 use laggard_sim::{
     ActorId, SimTime,
     data::{ConflictResolution, CrdtState, Dot, KeyState, Value, ValueKind},
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Snapshot, drawings::Merge};
 use ratatui::text::Line;
 
 use super::{MAX_VALUE_WIDTH, table, version_chip};

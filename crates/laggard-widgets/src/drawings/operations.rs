@@ -16,7 +16,6 @@ mod orders;
 use std::ops::Range;
 
 use laggard_history::models::{Order, Scope};
-use laggard_live::{Highlight, Snapshot, VerdictKind, class::participants::OperationBar};
 use laggard_run::{
     check::run_history::RunOperation,
     script::{LessonPrompt, submitted},
@@ -28,6 +27,7 @@ use laggard_sim::{
 };
 use laggard_support::text::join;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Highlight, OperationBar, Snapshot, VerdictKind};
 use ratatui::{
     layout::Rect,
     text::{Line, Span},
@@ -40,7 +40,7 @@ use crate::lanes::{
     bar::{self, Bar, Form, POINT},
     columns::{gap_to, points, spread},
     lane::{Lane, lanes},
-    verdict::{Verdict, failure_word},
+    verdict::{LaneVerdict, failure_word},
 };
 
 const MAX_BARS: usize = 16;
@@ -454,7 +454,7 @@ impl<'a> Chart<'a> {
 
 /// Returns what is wrong with a read, or that a write is lost, unless the script is leading up to a
 /// question.
-fn verdict(snapshot: &Snapshot, operation: &RunOperation) -> Option<Verdict> {
+fn verdict(snapshot: &Snapshot, operation: &RunOperation) -> Option<LaneVerdict> {
     let step = snapshot.script.focus.as_ref()?.step;
     let mut coming = snapshot.scenario.script.iter().skip(step);
     let prompt = coming.find_map(LessonPrompt::of);
@@ -463,5 +463,5 @@ fn verdict(snapshot: &Snapshot, operation: &RunOperation) -> Option<Verdict> {
     }
     let kind = snapshot.verdict_on(operation)?.kind;
     let is_shown = operation.act.is_read() || matches!(kind, VerdictKind::Lost(_));
-    is_shown.then(|| Verdict::new(&kind, snapshot))
+    is_shown.then(|| LaneVerdict::new(&kind, snapshot))
 }

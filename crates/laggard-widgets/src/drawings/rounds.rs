@@ -9,11 +9,11 @@
 //!  0  1  2   3   4   5  round
 //! ```
 
-use laggard_live::{
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{
     Snapshot,
     drawings::{ClusterRounds, Spread},
 };
-use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     layout::Rect,
     symbols::bar,

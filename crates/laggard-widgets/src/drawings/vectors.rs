@@ -9,12 +9,12 @@
 
 use std::{cmp::Ordering, collections::BTreeSet};
 
-use laggard_live::Snapshot;
 use laggard_sim::{
     ActorId,
     data::{CausalOrder, Version},
 };
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use ratatui::text::Line;
 
 use super::{MAX_VALUE_WIDTH, clip, table};

@@ -9,7 +9,6 @@ use laggard_explain::{
     },
 };
 use laggard_history::HistoryOutcome;
-use laggard_live::Snapshot;
 use laggard_run::check::{
     Anomalies, AnomalyKind, WriteOutcome,
     run_history::{AnomaliesByOperation, OperationStatus, RunOperation},
@@ -18,11 +17,9 @@ use laggard_sim::{
     NodeId, OperationOutcome, RunPosition, SharedSort,
     data::{Value, Version},
 };
-use laggard_support::text::compact_value;
-use laggard_term::{
-    paint::cells,
-    theme::ColourRole::{self, Dim, Text, Title, Trouble},
-};
+use laggard_support::{text::compact_value, text_layout::cells};
+use laggard_term::theme::ColourRole::{self, Dim, Text, Title, Trouble};
+use laggard_view::Snapshot;
 use unicode_width::UnicodeWidthStr;
 
 use super::{
@@ -242,7 +239,7 @@ impl<'a> RunRows<'a> {
 
         if let Some(kind) = verdict.filter(|kind| kind.is_trouble() && operation.has_succeeded()) {
             let guarantee = match &kind {
-                laggard_live::VerdictKind::Anomaly(incident) => incident.kind.guarantee(),
+                laggard_view::VerdictKind::Anomaly(incident) => incident.kind.guarantee(),
                 _ => None,
             };
             let word = kind.word();

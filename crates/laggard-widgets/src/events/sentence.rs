@@ -4,13 +4,10 @@
 use std::ops::Range;
 
 use laggard_explain::{EventCategory, EventLine};
-use laggard_live::Snapshot;
 use laggard_sim::{WordKind, WriteMention, action::NodeStatus};
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::unbroken_words,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::clip, text_layout::unbroken_words};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use ratatui::text::Span;
 
 const MAX_VALUE_WIDTH: usize = 24;

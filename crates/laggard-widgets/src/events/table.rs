@@ -9,13 +9,13 @@
 //!          ├───────────►  no end
 //! ```
 
-use laggard_live::{Highlight, Snapshot};
 use laggard_sim::{OperationId, SimTime};
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::{cells, wrap},
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::clip,
+    text_layout::{cells, wrap},
 };
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Highlight, Snapshot};
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -2,7 +2,6 @@
 
 use std::ops::Range;
 
-use laggard_live::Snapshot;
 use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::{
     ClientId, OperationOutcome,
@@ -11,10 +10,11 @@ use laggard_sim::{
 };
 use laggard_support::text::{clip, join};
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use ratatui::text::Line;
 use unicode_width::UnicodeWidthStr;
 
-use super::verdict::{Verdict, failure_word};
+use super::verdict::{LaneVerdict, failure_word};
 use crate::cluster::waiting_time;
 
 /// The moment at which an operation takes effect.
@@ -53,7 +53,7 @@ pub(crate) struct Bar {
     pub(crate) text: String,
     caption: Option<Caption>,
     /// The verdict for which room is kept, in the caption or else at the end of the bar.
-    pub(crate) verdict: Option<Verdict>,
+    pub(crate) verdict: Option<LaneVerdict>,
 }
 
 struct Caption {
@@ -131,7 +131,7 @@ impl Bar {
         };
         let verdict = match caption {
             Some(_) => None,
-            None => failure_word(operation).map(Verdict::alarm),
+            None => failure_word(operation).map(LaneVerdict::alarm),
         };
         Self {
             client: operation.client,
@@ -165,7 +165,7 @@ impl Bar {
         self.text.width() + PADDING + self.tip().width() + verdict
     }
 
-    fn verdict_on_body(&self) -> Option<&Verdict> {
+    fn verdict_on_body(&self) -> Option<&LaneVerdict> {
         match self.caption {
             Some(_) => None,
             None => self.verdict.as_ref(),
@@ -234,7 +234,7 @@ impl Bar {
     /// read is only called so if a longer verdict has no room.
     pub(crate) fn caption(
         &self,
-        verdict: Option<&Verdict>,
+        verdict: Option<&LaneVerdict>,
         width: usize,
         styles: Styles<'_>,
     ) -> Line<'static> {

@@ -1,14 +1,13 @@
 //! The large word on a bar: a failure, an anomaly or a mitigation.
 
 use laggard_explain::sentences::Failure;
-use laggard_live::{MitigationKind, Snapshot, VerdictKind};
 use laggard_run::check::run_history::RunOperation;
-
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{MitigationKind, Snapshot, VerdictKind};
 use ratatui::text::Span;
 
 #[derive(Clone)]
-pub(crate) struct Verdict {
+pub(crate) struct LaneVerdict {
     pub(crate) word: String,
     pub(crate) tone: Tone,
 }
@@ -19,7 +18,7 @@ pub(crate) enum Tone {
     Mitigation,
 }
 
-impl Verdict {
+impl LaneVerdict {
     pub(crate) fn of(snapshot: &Snapshot, operation: &RunOperation) -> Option<Self> {
         Some(Self::new(&snapshot.verdict_on(operation)?.kind, snapshot))
     }

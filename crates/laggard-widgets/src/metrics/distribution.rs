@@ -1,10 +1,8 @@
 //! The curve of the share of the completed writes that took at most a given time.
 
 use laggard_sim::{SimDuration, percentile};
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -17,13 +17,13 @@ mod bands;
 use std::{collections::BTreeMap, iter::repeat_n, ops::Range};
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Measurements, Snapshot, sentences::level_label};
 use laggard_run::check::{Phase, ScoreColumn, ScoreColumns, run_history::FaultKind};
 use laggard_sim::{
     SimDuration, SimTime,
     action::{Command, SettingChange},
 };
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Measurements, Snapshot, sentences::level_label};
 use ratatui::{
     layout::Size,
     text::{Line, Span},

@@ -3,16 +3,16 @@
 
 use std::{ops::Range, sync::Arc};
 
-use laggard_live::chart::Holding;
 use laggard_sim::{
     action::NodeStatus,
     data::{KeyState, Value, Version},
 };
-use laggard_support::text::{clip, compact_value};
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::{clip, compact_value},
+    text_layout::cells,
 };
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::chart::Holding;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Margin, Rect},

@@ -1,18 +1,21 @@
 //! Pins on the axis for the commands that have no mark above it, such as a heal or a new setting.
 
 use laggard_explain::sentences::CommandWords;
-use laggard_live::{Highlight, Snapshot, replaces_label};
 use laggard_run::{LoggedCommand, check::run_history::RunOperation};
 use laggard_sim::{OperationId, action::Command};
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::ColourRole;
+use laggard_view::{Highlight, Snapshot, replaces_label};
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::scene::Scene;
-use crate::drawn::Drawn;
-use crate::lanes::{
-    bar::{LONG_VALUE_WIDTH, outcome_text},
-    verdict::Verdict,
+use crate::{
+    drawn::Drawn,
+    lanes::{
+        bar::{LONG_VALUE_WIDTH, outcome_text},
+        verdict::LaneVerdict,
+    },
 };
 
 /// Commands within this many columns may count as repetitions.
@@ -183,9 +186,9 @@ fn operation_of<'a>(logged: &LoggedCommand, snapshot: &'a Snapshot) -> Option<&'
 }
 
 /// A write is lost long after its pin, so that verdict stands on the ribbon where it happens.
-fn verdict_at_pin(operation: &RunOperation, snapshot: &Snapshot) -> Option<Verdict> {
+fn verdict_at_pin(operation: &RunOperation, snapshot: &Snapshot) -> Option<LaneVerdict> {
     if operation.has_succeeded() && !operation.act.is_read() {
         return None;
     }
-    Verdict::of(snapshot, operation)
+    LaneVerdict::of(snapshot, operation)
 }

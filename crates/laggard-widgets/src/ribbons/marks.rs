@@ -3,18 +3,18 @@
 use std::cmp::Reverse;
 
 use laggard_explain::sentences::{possessive, times_label};
-use laggard_live::{
-    Alarm, Highlight, IncidentKind,
-    chart::{MarkKind, OperationMark},
-};
 use laggard_run::check::{Anomalies, AnomalyKind};
 use laggard_sim::{
     NodeId, OperationId, RunPosition, SharedSort,
     action::{NodeStatus, OperationKind},
     data::{Value, Verb},
 };
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{
+    Alarm, Highlight, IncidentKind,
+    chart::{MarkKind, OperationMark},
+};
 use ratatui::text::{Line, Span};
 
 use super::{

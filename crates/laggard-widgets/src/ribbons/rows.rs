@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use laggard_live::chart::KeyChart;
 use laggard_sim::{CacheId, NodeId};
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
+use laggard_view::chart::KeyChart;
 
 /// Three rows between two ribbons hold a partition and a mark on each side.
 const FULL_GAP: u16 = 3;

@@ -2,7 +2,8 @@
 
 use laggard_explain::sentences::short_duration;
 use laggard_sim::SimTime;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::ColourRole;
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr;
 

@@ -1,8 +1,8 @@
 //! The data and the layout that all parts of the timeline share.
 
-use laggard_live::{Snapshot, chart::KeyChart};
 use laggard_sim::{KeyId, NodeId, RunPosition, SimTime};
 use laggard_term::theme::Styles;
+use laggard_view::{Snapshot, chart::KeyChart};
 use ratatui::layout::{Position, Rect};
 
 use super::{axis::TimeAxis, rows::Rows};

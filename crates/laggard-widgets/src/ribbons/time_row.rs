@@ -7,13 +7,11 @@
 use std::ops::Range;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{IncidentKind, LaboratoryRequest, Snapshot};
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{RunPosition, SharedSort, SimTime, action::Command};
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{IncidentKind, Snapshot};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -71,6 +69,17 @@ impl TrackMark {
     }
 }
 
+/// The place in the run that a column of the row stands for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TimeRowPlace {
+    /// The end of the run.
+    End,
+    /// The beginning of the run, or the position of a mark.
+    Position(RunPosition),
+    /// A time between two marks.
+    Time(SimTime),
+}
+
 impl TimeRowLayout {
     /// Gives the marks columns of their own, as words or else as initials. If even those are too many,
     /// a mark covers the earlier ones of its column.
@@ -110,16 +119,16 @@ impl TimeRowLayout {
         Self { area, times, marks }
     }
 
-    /// Returns the request that moves the playhead to the screen column `x`. The run ends at `end`.
-    pub fn request_at(&self, x: u16, end: SimTime) -> LaboratoryRequest {
+    /// Returns the place in the run that the screen column `x` stands for. The run ends at `end`.
+    pub fn place_at(&self, x: u16, end: SimTime) -> TimeRowPlace {
         let column = x.saturating_sub(self.area.x);
         let time = self.times[usize::from(column.min(self.area.width - 1))];
         let passed = self.marks.iter().rfind(|mark| mark.columns.start <= column);
         match passed {
-            _ if column + 1 >= self.area.width || time > end => LaboratoryRequest::ToEnd,
-            Some(mark) if time <= mark.position.time => LaboratoryRequest::Seek(mark.position),
-            None if column == 0 => LaboratoryRequest::Seek(RunPosition::default()),
-            _ => LaboratoryRequest::SeekTime(time),
+            _ if column + 1 >= self.area.width || time > end => TimeRowPlace::End,
+            Some(mark) if time <= mark.position.time => TimeRowPlace::Position(mark.position),
+            None if column == 0 => TimeRowPlace::Position(RunPosition::default()),
+            _ => TimeRowPlace::Time(time),
         }
     }
 

@@ -3,9 +3,10 @@
 
 use std::ops::Range;
 
-use laggard_live::{Snapshot, chart::Cut};
 use laggard_sim::{NodeId, net::PartitionShape};
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::ColourRole;
+use laggard_view::{Snapshot, chart::Cut};
 use ratatui::layout::Position;
 
 use super::{

@@ -1,8 +1,8 @@
 //! Chooses the part of the run that the axis covers. It begins with the first event, unless the
 //! operations would then lie too close for their labels.
 
-use laggard_live::{Snapshot, chart::KeyChart};
 use laggard_sim::{RunPosition, SharedSort, SimDuration, SimTime, action::Command};
+use laggard_view::{Snapshot, chart::KeyChart};
 
 use super::{axis::TimeAxis, commands};
 

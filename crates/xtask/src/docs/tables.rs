@@ -1,12 +1,12 @@
 //! The small generated parts: keys, settings, the first level and the columns of a sweep.
 
 use anyhow::Result;
-use laggard::{
-    cli::settings_table,
+use laggard::cli::settings_table;
+use laggard_preset::file::Citation;
+use laggard_screen::{
     presets::{Coverage, builtin_presets, builtin_text, other_examples},
     tui::keys,
 };
-use laggard_preset::file::Citation;
 
 use super::markdown::{Part, Table, code};
 use crate::repository::read;

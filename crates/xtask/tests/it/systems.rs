@@ -1,8 +1,8 @@
 //! The book is complete for each profile of a real system, and the settings for systems without a
 //! profile are tested.
 
-use laggard::presets::builtin_text;
 use laggard_preset::systems::PROFILES;
+use laggard_screen::presets::builtin_text;
 
 use crate::support::{files_below, read, root};
 

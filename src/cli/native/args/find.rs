@@ -1,6 +1,6 @@
 //! The arguments of `laggard find`.
 
-use laggard_term::shell::shell_quote;
+use laggard_support::shell::shell_quote;
 
 use crate::cli::{
     args::{OutputFileArg, ProgramArgs, SeedArg, SetArg},

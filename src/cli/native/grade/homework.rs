@@ -4,6 +4,7 @@ use std::{collections::BTreeMap, path::Path, slice::from_ref};
 
 use laggard_practice::{AnswerSheet, Homework, ProblemError, Score, SheetError, StudentName};
 use laggard_preset::migrations::{ProblemHistory, StoredVersion};
+use laggard_screen::course::lessons::lesson_name;
 use laggard_sim::Seed;
 use laggard_support::{text::join, threads};
 
@@ -17,13 +18,10 @@ use super::{
     sender::{Account, Sender, spelling, spellings},
     table::{DataCell, DataTable, TextRow, text_table},
 };
-use crate::{
-    cli::{
-        error::CliResult,
-        homework::ProblemSet,
-        native::{args::GradeArgs, threads::thread_count},
-    },
-    course::lessons::lesson_name,
+use crate::cli::{
+    error::CliResult,
+    homework::ProblemSet,
+    native::{args::GradeArgs, threads::thread_count},
 };
 
 const COLUMNS: [&str; 6] = ["file", "student", "result", "right", "questions", "reason"];

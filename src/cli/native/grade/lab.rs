@@ -7,6 +7,7 @@ use std::{
 };
 
 use laggard_program::{ChildProgram, Isolation, LoadError};
+use laggard_screen::course::lessons::lesson_name;
 use laggard_support::{encoding::decode_lossy, text::join, threads};
 
 use super::{
@@ -22,14 +23,11 @@ use super::{
     submission::{LabFile, Submission, group},
     table::{DataCell, DataTable, TextRow, fits_terminal, printable, text_table, wrap},
 };
-use crate::{
-    cli::{
-        error::CliResult,
-        native::{
-            args::GradeArgs, paths::expand_patterns, progress::progress_line, threads::thread_count,
-        },
+use crate::cli::{
+    error::CliResult,
+    native::{
+        args::GradeArgs, paths::expand_patterns, progress::progress_line, threads::thread_count,
     },
-    course::lessons::lesson_name,
 };
 
 /// The columns of CSV and JSON. Those of the stages stand between the two lists.

@@ -9,20 +9,18 @@ use std::{
 
 use laggard_explain::stage::{StageResult, play};
 use laggard_program::Isolation;
+use laggard_screen::presets::{LAB_PARTS, problems_of};
 use laggard_search::story::{Stories, StoryError, StoryId};
 use laggard_sim::{
     Seed,
     protocol::program::{CallResult, NotForPrograms, Program, ProgramCall},
     scenario::Scenario,
 };
-use laggard_term::shell::{shell_quote, with_program_option};
+use laggard_support::shell::{shell_quote, with_program_option};
 
-use crate::{
-    cli::{
-        error::CliResult,
-        input::{expand_lesson_lists, find_lesson, load},
-    },
-    presets::{LAB_PARTS, problems_of},
+use crate::cli::{
+    error::CliResult,
+    input::{expand_lesson_lists, find_lesson, load},
 };
 
 /// The number of runs of a stage's script, and also the number of its random stories.

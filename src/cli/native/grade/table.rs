@@ -1,11 +1,10 @@
 //! Writes the rows of `laggard grade` as a table, as CSV or as JSON. Students choose file names and texts, so no cell is trusted.
 
 use laggard_export::json_document;
+use laggard_report::figure_tables::align_left;
 use laggard_support::text::{clip, csv_row, is_unsafe_to_show};
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
-
-use crate::cli::native::figure_tables::align_left;
 
 /// A cell that is wider than this does not widen its column, but shifts the rest of its row.
 const MAX_COLUMN_WIDTH: usize = 48;

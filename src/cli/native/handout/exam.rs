@@ -1,19 +1,19 @@
 //! `laggard handout --versions`: the practice problems of some lessons on paper.
 
+use laggard_screen::{
+    link::RunLink,
+    presets::builtin_text,
+    print::handout::{Exam, ExamCase, ExamProblem, Markup},
+};
 use laggard_sim::Seed;
-use laggard_term::shell::shell_quote;
+use laggard_support::shell::shell_quote;
 
 use super::{
     LoadedLesson,
     problems::{LessonProblem, Problems, secret_seed},
 };
-use crate::{
-    cli::{
-        error::CliResult, native::args::HandoutArgs, output::print_error, problem_case::ProblemCase,
-    },
-    link::RunLink,
-    presets::builtin_text,
-    print::handout::{Exam, ExamCase, ExamProblem, Markup},
+use crate::cli::{
+    error::CliResult, native::args::HandoutArgs, output::print_error, problem_case::ProblemCase,
 };
 
 #[derive(Debug, thiserror::Error)]

@@ -4,14 +4,12 @@ use std::hash::{BuildHasher as _, RandomState};
 
 use laggard_practice::{Problem, ProblemError};
 use laggard_preset::problem::quoted;
+use laggard_screen::presets::problems_of;
 use laggard_sim::Seed;
 use laggard_support::threads;
 
 use super::{LoadedLesson, title::list_title};
-use crate::{
-    cli::{error::CliResult, native::threads::thread_count},
-    presets::problems_of,
-};
+use crate::cli::{error::CliResult, native::threads::thread_count};
 
 #[derive(Debug, thiserror::Error)]
 enum ProblemsError {

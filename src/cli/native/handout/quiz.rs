@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use laggard_preset::problem::quoted;
+use laggard_screen::print::handout::{QuizCategory, distinct_cases, moodle_files, moodle_xml};
 use laggard_sim::Seed;
 use laggard_support::{files::WriteMode, text::pluralize};
 
@@ -10,13 +11,10 @@ use super::{
     LoadedLesson,
     problems::{Problems, secret_seed},
 };
-use crate::{
-    cli::{
-        error::CliResult,
-        native::args::HandoutArgs,
-        output::{check_file, print_error, write_file},
-    },
-    print::handout::{QuizCategory, distinct_cases, moodle_files, moodle_xml},
+use crate::cli::{
+    error::CliResult,
+    native::args::HandoutArgs,
+    output::{check_file, print_error, write_file},
 };
 
 const DEFAULT_CASES: u16 = 20;

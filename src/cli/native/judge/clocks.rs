@@ -11,7 +11,6 @@ mod words;
 use laggard_practice::exercise::clocks::{ClockExercise, EventDiagram};
 use laggard_run::Outcome;
 use laggard_term::theme::{ColourRole, Styles, ValueColours};
-use picture::Detail;
 use ratatui::text::Line;
 
 use super::{
@@ -20,12 +19,10 @@ use super::{
 };
 use crate::cli::{
     error::{CliResult, exit_code},
-    native::{
-        args::{JudgeArgs, JudgeFormat},
-        figure_tables::output_width,
-    },
-    output::print,
+    native::args::{JudgeArgs, JudgeFormat},
+    output::{page, print},
 };
+use picture::Detail;
 
 /// Prints the report, and returns the exit status.
 pub(super) fn judge(exercise: &ClockExercise, args: &JudgeArgs, format: JudgeFormat) -> CliResult {
@@ -37,7 +34,7 @@ pub(super) fn judge(exercise: &ClockExercise, args: &JudgeArgs, format: JudgeFor
     };
     print(&match format {
         JudgeFormat::Text => {
-            printing::as_text(&colours, |styles| report.text(styles, output_width()))
+            printing::as_text(&colours, |styles| report.text(styles, page().width()))
         }
         JudgeFormat::Json => format!("{}\n", json::report(exercise)),
         JudgeFormat::Svg => {

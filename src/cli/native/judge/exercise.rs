@@ -8,7 +8,7 @@ mod text;
 
 use laggard_history::models::ValueHistory;
 use laggard_practice::exercise::{Answers, Exercise, Solution};
-use picture::Figure;
+use picture::ExercisePicture;
 
 use crate::cli::{
     error::{CliResult, exit_code},
@@ -22,7 +22,7 @@ pub(super) fn judge(exercise: Exercise, args: &JudgeArgs, format: JudgeFormat) -
     let asked = args.consistency;
     if let Some(question) = exercise.question() {
         let answers = Answers::new(exercise, steps);
-        let figure = Figure::of_question(&answers.exercise, question);
+        let figure = ExercisePicture::of_question(&answers.exercise, question);
         print(&match format {
             JudgeFormat::Text if args.no_answers => printing::as_text(&figure, |_| String::new()),
             JudgeFormat::Text => {
@@ -35,9 +35,9 @@ pub(super) fn judge(exercise: Exercise, args: &JudgeArgs, format: JudgeFormat) -
     }
     let solution = Solution::new(exercise, steps);
     let figure = if args.no_answers {
-        Figure::without_answers(&solution.exercise, asked)
+        ExercisePicture::without_answers(&solution.exercise, asked)
     } else {
-        Figure::of_solution(&solution, asked)
+        ExercisePicture::of_solution(&solution, asked)
     };
     print(&match format {
         JudgeFormat::Text if args.no_answers => printing::as_text(&figure, |_| String::new()),

@@ -2,9 +2,8 @@
 
 use std::env;
 
-use laggard_support::text::join;
+use laggard_support::{Platform, text::join};
 use laggard_term::{
-    platform::Platform,
     screen::styled_line,
     theme::{ColourDepth, ColourRole, Styles, Theme, ThemeKind, UNICODE, ValueColours},
 };

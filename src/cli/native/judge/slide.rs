@@ -1,7 +1,7 @@
 //! Makes an SVG picture of a drawing and its sentences, in the size that the options ask for.
 
+use laggard_support::text_layout::cells;
 use laggard_term::{
-    paint::cells,
     svg::{SvgHeader, figure_svg},
     theme::{Styles, UNICODE, ValueColours},
 };

@@ -12,12 +12,12 @@ use laggard_explain::{
     diagnosis::{Diagnosis, DiagnosisSubject, RepairPlan},
     fixes::{FixOutcome, TestedFix},
 };
-use laggard_live::encode_session;
 use laggard_preset::WithChanges as _;
 use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind, Ledger, run_history::RunOperation},
 };
+use laggard_session::encode_session;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Probability, Seed, SimDuration, Simulation, WriteId,
     action::{ClientOperation, Command, HealTarget, KeyOperation, NodeFault, WorkloadSwitch},

@@ -9,8 +9,8 @@
 use std::sync::Arc;
 
 use laggard_export::{ExportFormat, ExportedRun};
-use laggard_live::encode_session;
 use laggard_run::{CommandSource, Timeline};
+use laggard_session::encode_session;
 use laggard_sim::{
     NodeId, NodeStatus, RandomPurpose, RandomStream, Seed, SimDuration, Simulation,
     action::{

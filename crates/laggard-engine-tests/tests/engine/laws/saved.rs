@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use laggard_explain::run;
-use laggard_live::{SavedRun, StoryNotice, encode_journal, encode_session};
+use laggard_explain::{run, story_check::StoryNotice};
 use laggard_run::{CommandSource, Timeline};
+use laggard_session::{SavedRun, encode_journal, encode_session};
 use laggard_sim::{
     ClientId, Fact, KeyId, RunPosition, Seed, SimDuration, WriteId,
     action::{

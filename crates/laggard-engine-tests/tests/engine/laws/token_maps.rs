@@ -2,8 +2,8 @@
 
 use std::{collections::BTreeMap, ops::RangeInclusive, sync::Arc};
 
-use laggard_live::encode_session;
 use laggard_run::RunDetail;
+use laggard_session::encode_session;
 use laggard_sim::{
     KeyId, NodeId, RandomPurpose, RandomStream, Seed, SimDuration, Simulation,
     action::{Command, MemberChange, NewReplica},

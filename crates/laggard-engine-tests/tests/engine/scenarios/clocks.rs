@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use laggard_live::encode_session;
 use laggard_run::Timeline;
+use laggard_session::encode_session;
 use laggard_sim::scenario::Scenario;
 use laggard_testkit::scenario;
 

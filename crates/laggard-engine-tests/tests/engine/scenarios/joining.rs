@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use laggard_explain::Narrator;
 use laggard_export::{ExportFormat, ExportedRun};
-use laggard_live::encode_session;
 use laggard_run::{CommandSource, Timeline, check::Verdict};
+use laggard_session::encode_session;
 use laggard_sim::{
     ClientId, KeyId, NodeId, OperationOutcome, RunPosition, SimDuration, SimTime,
     action::{

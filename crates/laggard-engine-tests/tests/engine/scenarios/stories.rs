@@ -70,7 +70,7 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
     {
         let timeline = &report.timeline;
         let seed = report.timeline.seed();
-        let saved = laggard_live::encode_session(timeline);
+        let saved = laggard_session::encode_session(timeline);
         let loaded = Arc::new(scenario(&saved.expect("a saved session")));
         assert_eq!(
             outcomes(&laggard_explain::run(&loaded, seed, |_, _| {})),

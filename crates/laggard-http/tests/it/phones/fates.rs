@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use laggard_live::{LaboratoryRequest, Snapshot};
+use laggard_session::SessionRequest;
 use laggard_sim::{
     NodeId, SimDuration,
     action::{Command, NodeFault},
     scenario::{PhoneAccess, Scenario},
 };
 use laggard_testkit::{expect_at_least, runs, scenario, seeds};
+use laggard_view::Snapshot;
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 use serde_json::{Value, json};
 
@@ -73,7 +74,7 @@ fn after_the_heal_a_phone_learns_whether_its_write_has_survived() {
         assert_eq!(fates(), wanted, "{policy}");
         assert_eq!(fate(&class, 2), "", "{policy}: Cyn has not written");
 
-        class.request(LaboratoryRequest::Undo);
+        class.request(SessionRequest::Undo);
         assert_eq!(fates(), ["", ""], "{policy}: the heal is undone");
     }
 }

@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use laggard_live::{LaboratoryRequest, Snapshot};
 use laggard_run::CommandSource;
+use laggard_session::SessionRequest;
 use laggard_sim::{
     NodeId, Seed, SimDuration,
     action::{
@@ -14,6 +14,7 @@ use laggard_sim::{
     scenario::{PhoneAccess, Scenario},
 };
 use laggard_testkit::{built_in, expect_at_least, runs, scenario, seeds};
+use laggard_view::Snapshot;
 use rand::{
     RngExt as _, SeedableRng as _,
     rngs::StdRng,
@@ -58,7 +59,7 @@ impl Class {
     }
 
     pub(super) fn snapshot(&self) -> Arc<Snapshot> {
-        self.request(LaboratoryRequest::Frame)
+        self.request(SessionRequest::Frame)
     }
 
     /// Returns the present state of a phone.

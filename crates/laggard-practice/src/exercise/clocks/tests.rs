@@ -1,4 +1,4 @@
-//! The laws of typed diagrams, and their errors. The reports are stored in `tests/cases/clocks`.
+//! The laws of typed diagrams, and their errors. The reports are stored in `tests/exercises/clocks`.
 
 use std::collections::BTreeSet;
 

@@ -4,15 +4,13 @@
 use std::{iter::Zip, slice::Iter, sync::Arc};
 
 use laggard_explain::{EventLine, Narrator};
-use laggard_live::{
-    Snapshot, SnapshotSeries, StepFocus, class::participants::AnswerState, correct_answer,
-};
 use laggard_run::RunReport;
 use laggard_sim::{
     RunPosition, Seed,
     scenario::{Drawing, Lesson, PredictionChoice, Scenario, ScriptStep, StepAction},
 };
-use laggard_term::shell::shell_quote;
+use laggard_support::shell::shell_quote;
+use laggard_view::{AnswerState, Snapshot, SnapshotSeries, StepFocus, correct_answer};
 
 use crate::{
     course::lessons::lesson_name,
@@ -41,7 +39,7 @@ pub struct HandoutContent {
     pub items: Vec<HandoutItem>,
     /// Every event of the run.
     pub events: Vec<EventLine>,
-    pub(crate) report: RunReport,
+    pub report: RunReport,
 }
 
 /// A command that a handout suggests to its reader.

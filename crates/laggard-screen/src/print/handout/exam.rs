@@ -18,17 +18,17 @@ const MAX_REDRAWS: usize = 4;
 
 /// One problem of an exam.
 #[derive(Debug)]
-pub(crate) struct ExamProblem {
+pub struct ExamProblem {
     pub(crate) title: String,
     /// The case of each version.
     pub(crate) cases: Vec<ExamCase>,
 }
 
 #[derive(Debug)]
-pub(crate) struct ExamCase {
-    pub(crate) question: Question,
+pub struct ExamCase {
+    pub question: Question,
     /// The seed from which [`Problem::question`] makes this case.
-    pub(crate) seed: Seed,
+    pub seed: Seed,
     /// The picture on the sheet, as markup.
     picture: String,
 }
@@ -36,7 +36,7 @@ pub(crate) struct ExamCase {
 impl ExamProblem {
     /// Draws a case for each version. `place` keeps the problems of one exam independent. A version
     /// does not depend on how many follow it, so more can be printed later.
-    pub(crate) fn draw(
+    pub fn draw(
         problem: &Problem,
         place: u64,
         versions: usize,
@@ -66,7 +66,7 @@ impl ExamProblem {
     }
 
     /// Adds the pictures. Their cards have outlines and no colours, so that they can be photocopied.
-    pub(crate) fn illustrate(&mut self, lesson: Option<&Arc<Lesson>>, markup: Markup) {
+    pub fn illustrate(&mut self, lesson: Option<&Arc<Lesson>>, markup: Markup) {
         for case in &mut self.cases {
             let picture = draw_at_question(&case.question, lesson, |snapshot| {
                 let cells = Illustrator::plain().picture(snapshot);
@@ -85,15 +85,15 @@ impl ExamCase {
 
 /// An exam with at least one problem.
 #[derive(Debug)]
-pub(crate) struct Exam {
-    pub(crate) title: String,
-    pub(crate) seed: Seed,
-    pub(crate) problems: Vec<ExamProblem>,
+pub struct Exam {
+    pub title: String,
+    pub seed: Seed,
+    pub problems: Vec<ExamProblem>,
 }
 
 impl Exam {
     /// Returns the sheets for the students.
-    pub(crate) fn sheets(&self, markup: Markup) -> String {
+    pub fn sheets(&self, markup: Markup) -> String {
         let sheet = |version| {
             let name = markup.paragraph(&format!("Name: {}", ".".repeat(60)));
             let task = markup.paragraph("Tick one answer for each problem.");
@@ -116,11 +116,7 @@ impl Exam {
 
     /// Returns the answers to all versions. `command` returns the command that plays a case of the
     /// problem with this index.
-    pub(crate) fn key(
-        &self,
-        markup: Markup,
-        command: impl Fn(usize, &ExamCase) -> String,
-    ) -> String {
+    pub fn key(&self, markup: Markup, command: impl Fn(usize, &ExamCase) -> String) -> String {
         let origin = format!(
             "laggard {} wrote this exam with the seed {}. Each command plays the run behind its answer.",
             env!("CARGO_PKG_VERSION"),

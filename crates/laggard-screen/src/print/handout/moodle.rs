@@ -29,17 +29,13 @@ struct NumberedCase<'a> {
 
 /// Returns the file for Moodle's question bank. All categories are below one that is named after
 /// `title`.
-pub(crate) fn moodle_xml(title: &str, categories: &[QuizCategory]) -> String {
+pub fn moodle_xml(title: &str, categories: &[QuizCategory]) -> String {
     document(title, &numbered_cases(categories))
 }
 
 /// Returns the questions of [`moodle_xml`] in files of at most `max_bytes`, unless one case alone is
 /// larger. A category can continue in the next file, because Moodle adds to one that exists.
-pub(crate) fn moodle_files(
-    title: &str,
-    categories: &[QuizCategory],
-    max_bytes: usize,
-) -> Vec<String> {
+pub fn moodle_files(title: &str, categories: &[QuizCategory], max_bytes: usize) -> Vec<String> {
     let mut files = Vec::new();
     let mut cases = Vec::new();
     let mut bytes = 0;

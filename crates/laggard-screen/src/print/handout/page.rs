@@ -4,13 +4,13 @@
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
-use laggard_live::Snapshot;
 use laggard_sim::{RunPosition, SimDuration};
 use laggard_support::text::escape_xml;
 use laggard_term::{
     svg::{FrameSequence, ThemedFrame},
     theme::ThemeKind,
 };
+use laggard_view::Snapshot;
 
 use super::{
     content::{AnsweredQuestion, HandoutContent, NarrationLine},

@@ -6,13 +6,13 @@ use std::{
     sync::Arc,
 };
 
-use laggard_live::Snapshot;
 use laggard_practice::{Choice, Problem, ProblemError, Question};
 use laggard_sim::{
     RandomPurpose, Seed,
     scenario::{Lesson, Scenario},
 };
 use laggard_term::{svg::svg, theme::ThemeKind};
+use laggard_view::Snapshot;
 
 use super::{
     content::{HandoutContent, PresetReference},
@@ -27,13 +27,13 @@ const MAX_GUESS_PERCENT: usize = 60;
 
 /// The cases of one problem, of which a quiz asks one.
 #[derive(Debug)]
-pub(crate) struct QuizCategory {
-    pub(crate) name: String,
-    pub(crate) cases: Vec<QuizCase>,
+pub struct QuizCategory {
+    pub name: String,
+    pub cases: Vec<QuizCase>,
 }
 
 #[derive(Debug)]
-pub(crate) struct QuizCase {
+pub struct QuizCase {
     pub(super) text: String,
     pub(super) picture: Option<QuizPicture>,
     pub(super) choices: Vec<QuizChoice>,
@@ -60,7 +60,7 @@ pub(super) struct QuizChoice {
 ///
 /// One answer may have far fewer distinct cases than another. Cases with the common answer are then
 /// left out, so that guessing it does not pay.
-pub(crate) fn distinct_cases(
+pub fn distinct_cases(
     problem: &Problem,
     lesson: Option<&Arc<Lesson>>,
     wanted: usize,

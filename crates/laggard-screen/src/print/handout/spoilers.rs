@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use laggard_live::Snapshot;
 use laggard_sim::{RunPosition, scenario::Drawing};
+use laggard_view::Snapshot;
 
 use super::content::HandoutContent;
 

@@ -1,9 +1,9 @@
 //! The pictures of a handout.
 
-use laggard_live::Snapshot;
 use laggard_sim::scenario::Drawing;
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind};
-use laggard_widgets::diagram::{DiagramRoom, Form, Timeline};
+use laggard_view::Snapshot;
+use laggard_widgets::diagram::{DiagramRoom, Form, TimelineState};
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Rect, Size},
@@ -46,9 +46,9 @@ impl Illustrator {
             spare_rows: 0,
         };
         let picture_in = |form| {
-            let timeline = Timeline {
+            let timeline = TimelineState {
                 form,
-                ..Timeline::default()
+                ..TimelineState::default()
             };
             timeline.picture(snapshot, self.ui.styles(), Vec::new(), room)
         };

@@ -1,18 +1,19 @@
 //! Operations of clients, and partitions, and faults of replicas and messages.
 
 use laggard_explain::fixes::{FIX_TABLE, Platform};
-use laggard_live::{ClockState, LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_session::SessionRequest;
 use laggard_sim::{
     MessageId,
     action::{Command, KeyOperation, PromotionMethod},
     cache::CacheMessage,
 };
+use laggard_view::{ClockState, Snapshot, sentences::Refusal};
 
 use crate::tui::{
     keys::{Action, main_key},
     state::{
         ActionResult, CommandPlan, Effect, FAULT_KEYS, ListChoice, ListEntry, ListKind, Overlay,
-        Requester, Sides, Ui, admin_entries, cache_fault_entries, cache_message_words,
+        PlannedSides, Requester, Ui, admin_entries, cache_fault_entries, cache_message_words,
         message_entries, message_fault_entries, message_words, refusal, request_from_key,
     },
 };
@@ -47,7 +48,7 @@ impl Ui {
 
     /// If `effects` submit an operation, names the client that stands in for it.
     pub(super) fn note_operation(&mut self, effects: &[Effect], snapshot: &Snapshot) {
-        if let [Effect::Request(LaboratoryRequest::Execute(commands, _))] = effects
+        if let [Effect::Request(SessionRequest::Execute(commands, _))] = effects
             && let Some(Command::Submit(operation)) = commands.last()
         {
             self.selection.on_operation();
@@ -77,7 +78,7 @@ impl Ui {
                 .last()
                 .is_some_and(|logged| matches!(logged.command, Command::Partition { .. }));
         let plan = CommandPlan::change_side(node, is_repeated, snapshot)?;
-        let was_alone = Sides::of(snapshot).side_of(node).len() == 1;
+        let was_alone = PlannedSides::of(snapshot).side_of(node).len() == 1;
         self.last_crossing = (!was_alone).then_some((node, applied.len() + plan.commands.len()));
         Ok(self.execute(Action::Isolate, plan, snapshot))
     }
@@ -211,7 +212,7 @@ impl Ui {
         let mut effects = request_from_key(action, plan.commands);
         // A fault ends an automatic pause, but the other messages must wait until the list closes.
         self.clock_before_panel = Some(ClockState::Running);
-        effects.push(Effect::Request(LaboratoryRequest::Interrupt));
+        effects.push(Effect::Request(SessionRequest::Interrupt));
         Ok(effects)
     }
 
@@ -254,5 +255,5 @@ pub(super) fn pause_for_choice(snapshot: &Snapshot) -> Option<Effect> {
     snapshot
         .clock
         .runs_by_itself()
-        .then_some(Effect::Request(LaboratoryRequest::Interrupt))
+        .then_some(Effect::Request(SessionRequest::Interrupt))
 }

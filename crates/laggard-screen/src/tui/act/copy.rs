@@ -1,9 +1,9 @@
 //! Copies to the clipboard: the selection, or the link or command line that opens the run again.
 
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_run::CommandSource;
 use laggard_sim::protocol::program::NotForPrograms;
-use laggard_term::shell::{shell_quote, with_program_option};
+use laggard_support::shell::{shell_quote, with_program_option};
+use laggard_view::{Snapshot, sentences::Refusal};
 
 use crate::{
     link::RunLink,

@@ -3,10 +3,11 @@
 
 use std::{mem, sync::Arc};
 
-use laggard_live::{LaboratoryRequest, Snapshot, class::participants::AnswerState};
 use laggard_practice::letter;
 use laggard_run::script::is_prompt;
+use laggard_session::SessionRequest;
 use laggard_sim::{Seed, SimTime, scenario::Scenario};
+use laggard_view::{AnswerState, Snapshot};
 
 use crate::{
     presets::problems_of,
@@ -98,7 +99,7 @@ impl Ui {
     }
 
     /// Opens a homework at its first question without an answer, or else at its last page.
-    pub(crate) fn start_homework(&mut self, mut assignment: Assignment) -> Vec<Effect> {
+    pub fn start_homework(&mut self, mut assignment: Assignment) -> Vec<Effect> {
         let is_complete = assignment.is_complete();
         assignment.current = if is_complete {
             assignment.homework.questions.len() - 1
@@ -154,10 +155,7 @@ impl Ui {
         self.practice_record.asked = asked.collect();
         self.practice_record.results = practice.results;
         self.class.reset();
-        let effects = self.load(
-            practice.lesson,
-            LaboratoryRequest::RunScriptTo(END_OF_SCRIPT),
-        );
+        let effects = self.load(practice.lesson, SessionRequest::RunScriptTo(END_OF_SCRIPT));
         self.summary_page = SummaryPage::Lesson;
         effects
     }
@@ -169,7 +167,7 @@ impl Ui {
         };
         let scenario = self.exercise.as_lesson(&question.scenario);
         self.class.reset();
-        self.load(scenario, LaboratoryRequest::SkipScriptTo(END_OF_SCRIPT))
+        self.load(scenario, SessionRequest::SkipScriptTo(END_OF_SCRIPT))
     }
 
     /// Reveals the right choice. After a wrong answer it plays the run that refutes it, and after a
@@ -207,9 +205,9 @@ impl Ui {
         let evidence = &question.choices[mistake.unwrap_or(question.answer)].evidence;
         let request = match evidence.script.iter().position(is_prompt) {
             Some(sentence) if is_right && mistake.is_none() => {
-                LaboratoryRequest::SkipScriptTo(sentence + 1)
+                SessionRequest::SkipScriptTo(sentence + 1)
             }
-            _ => LaboratoryRequest::NextSentence,
+            _ => SessionRequest::NextSentence,
         };
         let panel = mem::take(&mut self.question);
         let effects = self.load(self.exercise.as_lesson(evidence), request);
@@ -247,7 +245,7 @@ impl Ui {
     }
 
     /// Opens another run within the same lesson or homework, and sends `request` to it.
-    fn load(&mut self, scenario: Arc<Scenario>, request: LaboratoryRequest) -> Vec<Effect> {
+    fn load(&mut self, scenario: Arc<Scenario>, request: SessionRequest) -> Vec<Effect> {
         let exercise = mem::take(&mut self.exercise);
         let record = mem::take(&mut self.practice_record);
         let preset = self.preset.take();
@@ -257,7 +255,7 @@ impl Ui {
         self.preset = preset;
 
         let seed = scenario.seed;
-        let load = LaboratoryRequest::Load(scenario, seed);
+        let load = SessionRequest::Load(scenario, seed);
         vec![Effect::Request(load), Effect::Request(request)]
     }
 }

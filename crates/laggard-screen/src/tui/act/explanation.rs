@@ -1,7 +1,8 @@
 //! Keys in the explanation panel, which `e` opens, and in the details panel, which Enter opens.
 
-use laggard_live::{CompareWith, KeyAtReplica, LaboratoryRequest, Snapshot};
+use laggard_session::SessionRequest;
 use laggard_sim::protocol::program::NotForPrograms;
+use laggard_view::{CompareWith, KeyAtReplica, Snapshot};
 
 use crate::tui::{
     keys::{self, Action, ActionGroup},
@@ -35,12 +36,12 @@ impl Ui {
                 node: problem.node,
                 key: problem.key,
             });
-            effects.push(Effect::Request(LaboratoryRequest::KeepProblem(problem)));
+            effects.push(Effect::Request(SessionRequest::KeepProblem(problem)));
         }
-        // The laboratory tries the possible fixes only while the clock is paused, and a countdown
+        // The session tries the possible fixes only while the clock is paused, and a countdown
         // must not run out while the user reads the panel.
         if snapshot.clock.runs_by_itself() {
-            effects.push(Effect::Request(LaboratoryRequest::Interrupt));
+            effects.push(Effect::Request(SessionRequest::Interrupt));
         }
         effects
     }
@@ -171,7 +172,7 @@ impl Ui {
             Some(call) if was_unfolded => {
                 self.side_panel = SidePanel::Closed;
                 self.select_replica(call.node.index());
-                vec![Effect::Request(LaboratoryRequest::Seek(call.position))]
+                vec![Effect::Request(SessionRequest::Seek(call.position))]
             }
             _ => Vec::new(),
         }

@@ -2,14 +2,15 @@
 
 use std::{mem, sync::Arc};
 
-use laggard_live::{
-    GoalAttempt, GoalProgress, LaboratoryRequest, Snapshot,
-    class::participants::{AnswerState, NameVisibility, QuestionPlace, ScreenSummary},
-    correct_answer,
-    sentences::Refusal,
-};
 use laggard_run::script::LessonPrompt;
+use laggard_session::{
+    SessionRequest,
+    class::participants::{NameVisibility, QuestionPlace, ScreenSummary},
+};
 use laggard_sim::scenario::{Drawing, Goal};
+use laggard_view::{
+    AnswerState, GoalAttempt, GoalProgress, Snapshot, correct_answer, sentences::Refusal,
+};
 use laggard_widgets::drawings::operation_bars;
 
 use crate::{
@@ -133,7 +134,7 @@ impl Ui {
             .map_or(0, |client| client.node.index());
         self.select_replica(home);
         self.selection.choose_client(goal.client);
-        vec![Effect::Request(LaboratoryRequest::Try)]
+        vec![Effect::Request(SessionRequest::Try)]
     }
 
     fn is_lesson_over(&self, snapshot: &Snapshot) -> bool {
@@ -287,7 +288,7 @@ impl Ui {
                 if let Some(result) = self.question.describe_votes(choices, &self.class.state()) {
                     self.status.show(result);
                 }
-                Ok(vec![Effect::Request(LaboratoryRequest::NextSentence)])
+                Ok(vec![Effect::Request(SessionRequest::NextSentence)])
             }
             _ => {
                 self.question.count(action, choices.len())?;

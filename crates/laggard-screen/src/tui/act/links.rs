@@ -8,8 +8,8 @@
 //!       └ picks a link of the selected replica; `l` again and the arrows pick another
 //! ```
 
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_sim::NodeId;
+use laggard_view::{Snapshot, sentences::Refusal};
 use laggard_widgets::members::numbered_replica;
 
 use crate::tui::{

@@ -3,15 +3,17 @@
 //! click or a drag on the ribbons or the row of time travels in time. An item of the header opens
 //! its setting. The wheel scrolls.
 
-use laggard_live::Snapshot;
 use laggard_sim::NodeId;
 use laggard_term::platform::events::{MouseButton, MouseEvent, MouseEventKind};
+use laggard_view::Snapshot;
 use ratatui::layout::Position;
 
 use super::cluster::pause_for_choice;
 use crate::tui::{
     keys::Action,
-    state::{ActionResult, CardDrag, CommandPlan, Effect, Overlay, SidePanel, Sides, Ui, item_at},
+    state::{
+        ActionResult, CardDrag, CommandPlan, Effect, Overlay, PlannedSides, SidePanel, Ui, item_at,
+    },
     views,
 };
 
@@ -143,7 +145,7 @@ impl Ui {
         let Some((left, right)) = self.frame.cards_around(at) else {
             return Vec::new();
         };
-        let sides = Sides::of(snapshot);
+        let sides = PlannedSides::of(snapshot);
         let next = if sides.side_of(left).contains(&right) {
             let mut leaving = sides.side_of(left).to_vec();
             leaving.retain(|node| self.frame.is_left_of(*node, at));
@@ -166,7 +168,7 @@ impl Ui {
         }
     }
 
-    fn set_sides(&mut self, sides: &Sides, snapshot: &Snapshot) -> Vec<Effect> {
+    fn set_sides(&mut self, sides: &PlannedSides, snapshot: &Snapshot) -> Vec<Effect> {
         match CommandPlan::sides(sides, self.selection.replica, snapshot) {
             Ok(plan) => self.execute(Action::Isolate, plan, snapshot),
             Err(why) => self.refuse_action(why),

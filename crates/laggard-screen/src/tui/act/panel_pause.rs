@@ -1,6 +1,7 @@
 //! Some panels and lists stop the clock. If they are closed without a choice, it runs again.
 
-use laggard_live::{ClockState, LaboratoryRequest, PauseKind, Snapshot};
+use laggard_session::SessionRequest;
+use laggard_view::{ClockState, PauseKind, Snapshot};
 
 use crate::tui::state::{Effect, SidePanel, Ui, View};
 
@@ -10,12 +11,10 @@ impl Ui {
     pub(super) fn track_panel_pause(&mut self, effects: &mut Vec<Effect>, snapshot: &Snapshot) {
         for effect in &*effects {
             match effect {
-                Effect::Request(LaboratoryRequest::Interrupt) if snapshot.clock.is_running() => {
+                Effect::Request(SessionRequest::Interrupt) if snapshot.clock.is_running() => {
                     self.clock_before_panel = Some(ClockState::Running);
                 }
-                Effect::Request(
-                    LaboratoryRequest::KeepProblem(_) | LaboratoryRequest::TryFixes,
-                ) => {}
+                Effect::Request(SessionRequest::KeepProblem(_) | SessionRequest::TryFixes) => {}
                 Effect::Request(_) => self.clock_before_panel = None,
                 _ => {}
             }
@@ -28,7 +27,7 @@ impl Ui {
         }
         let was_running = self.clock_before_panel.take() == Some(ClockState::Running);
         if was_running && snapshot.clock.pause() != Some(PauseKind::Chosen) {
-            effects.push(Effect::Request(LaboratoryRequest::Play));
+            effects.push(Effect::Request(SessionRequest::Play));
         }
     }
 }

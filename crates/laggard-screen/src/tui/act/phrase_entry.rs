@@ -1,7 +1,6 @@
 //! Turns a phrase that has been understood into an entry of the search. A meaning takes the names
 //! that it uses from the phrase, and the entry is refused if one remains.
 
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_preset::settings::{Restart, cluster::REPLICAS, parse_duration};
 use laggard_sim::{
     LinkCut, NodeId,
@@ -9,6 +8,7 @@ use laggard_sim::{
     data::ValueKind,
 };
 use laggard_support::{distinct, text::join};
+use laggard_view::{Snapshot, sentences::Refusal};
 
 use super::search::try_commands;
 use crate::tui::{
@@ -27,7 +27,7 @@ const ONE_LINK: &str = "name the two ends of one link";
 type Offer = Result<ListEntry, Refusal>;
 
 /// A phrase, and the run that it is about.
-struct Wish<'a> {
+struct PhraseInRun<'a> {
     ui: &'a Ui,
     snapshot: &'a Snapshot,
     words: &'a [Word],
@@ -39,7 +39,7 @@ struct Wish<'a> {
 impl Ui {
     /// Returns the entry for the first meaning of `reading` that the run allows, or else the one
     /// that says why it allows none. Fails if every meaning would drop a name.
-    pub(super) fn wish_entry(
+    pub(super) fn phrase_entry(
         &self,
         reading: &Reading<'_>,
         words: &[Word],
@@ -47,21 +47,22 @@ impl Ui {
         snapshot: &Snapshot,
     ) -> Option<Offer> {
         let offers = reading.means.iter().filter_map(|name| {
-            let mut wish = Wish {
+            let mut phrase = PhraseInRun {
                 ui: self,
                 snapshot,
                 words,
                 reading,
                 unused: reading.names.clone(),
             };
-            let entry = wish.entry(name, index)?;
+            let entry = phrase.entry(name, index)?;
             // A guess must not cost the user the run, and "restart all nodes" is not about the run.
             let is_doubtful = reading.looseness > 0 || words.iter().any(|it| it.is_in("replica"));
             if is_doubtful && entry.choice.action().is_some() && entry.choice.leaves_run() {
                 return None;
             }
             Some(
-                wish.unused
+                phrase
+                    .unused
                     .first()
                     .map_or(Ok(entry), |word| Err(cannot_use(name, word))),
             )
@@ -70,7 +71,7 @@ impl Ui {
     }
 }
 
-impl<'a> Wish<'a> {
+impl<'a> PhraseInRun<'a> {
     fn entry(&mut self, name: &str, index: &[ListEntry]) -> Option<ListEntry> {
         let offer = match (name, keys::named(name)) {
             ("term", _) => return self.term(index),

@@ -2,8 +2,9 @@
 //! screen. The simulation checks the resulting commands.
 
 use laggard_explain::{is_quiescent, why_never};
-use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_session::SessionRequest;
 use laggard_sim::{NodeId, action::Command};
+use laggard_view::{Snapshot, sentences::Refusal};
 
 use crate::{
     presets::problems_of,
@@ -116,9 +117,9 @@ impl Ui {
     }
 }
 
-/// Returns the reason why the laboratory would refuse `request`.
-fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
-    use LaboratoryRequest as Request;
+/// Returns the reason why the session would refuse `request`.
+fn check_request(request: &SessionRequest, snapshot: &Snapshot) -> Check {
+    use SessionRequest as Request;
     let timeline = snapshot.run();
     let Snapshot {
         session, script, ..

@@ -3,12 +3,13 @@
 use std::{mem, sync::Arc};
 
 use laggard_explain::sentences::LatencyRange;
-use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_preset::settings::{Restart, Setting, network::LATENCY};
+use laggard_session::SessionRequest;
 use laggard_sim::{
     SimDuration,
     action::{Command, SettingChange},
 };
+use laggard_view::{Snapshot, sentences::Refusal};
 use ratatui::layout::Position;
 
 use crate::tui::{
@@ -59,7 +60,7 @@ impl Ui {
                     .then(|| Arc::clone(&visit.before.scenario));
                 effects.insert(
                     0,
-                    Effect::Request(LaboratoryRequest::LeaveSettings { back_to }),
+                    Effect::Request(SessionRequest::LeaveSettings { back_to }),
                 );
             }
             return;
@@ -69,17 +70,16 @@ impl Ui {
                 continue;
             };
             match request {
-                LaboratoryRequest::Execute(commands, source)
+                SessionRequest::Execute(commands, source)
                     if *source == key_source(Action::Settings) =>
                 {
-                    *request =
-                        LaboratoryRequest::ChangeSettings(mem::take(commands), source.clone());
+                    *request = SessionRequest::ChangeSettings(mem::take(commands), source.clone());
                     self.settings.note_change(self.selection.client, snapshot);
                 }
-                LaboratoryRequest::Restart(_) => {
+                SessionRequest::Restart(_) => {
                     self.settings.note_change(self.selection.client, snapshot);
                 }
-                LaboratoryRequest::Undo | LaboratoryRequest::Redo => self.settings.visit = None,
+                SessionRequest::Undo | SessionRequest::Redo => self.settings.visit = None,
                 _ => {}
             }
         }
@@ -261,7 +261,7 @@ impl Ui {
         if is_restart {
             self.close_settings();
             // The next change of a setting is an action of its own.
-            effects.push(Effect::Request(LaboratoryRequest::LeaveSettings {
+            effects.push(Effect::Request(SessionRequest::LeaveSettings {
                 back_to: None,
             }));
         } else {
@@ -288,8 +288,8 @@ impl Ui {
         let requests = [
             self.begin_run(plan, snapshot),
             // The next change of a setting is an action of its own.
-            LaboratoryRequest::LeaveSettings { back_to: None },
-            LaboratoryRequest::SetSpeed(snapshot.clock.speed),
+            SessionRequest::LeaveSettings { back_to: None },
+            SessionRequest::SetSpeed(snapshot.clock.speed),
         ];
         self.view = view;
         Ok(requests.map(Effect::Request).into())
@@ -307,7 +307,7 @@ impl Ui {
         self.remember_run(snapshot);
         self.reset();
         self.selection = selection;
-        Ok(vec![Effect::Request(LaboratoryRequest::KeepOtherRun)])
+        Ok(vec![Effect::Request(SessionRequest::KeepOtherRun)])
     }
 
     pub(crate) fn check_start_over(&self, snapshot: &Snapshot) -> Result<(), Refusal> {
@@ -319,11 +319,7 @@ impl Ui {
     }
 
     /// Prepares the screen for a new run. Returns the request that begins it.
-    pub(super) fn begin_run(
-        &mut self,
-        plan: RestartPlan,
-        snapshot: &Snapshot,
-    ) -> LaboratoryRequest {
+    pub(super) fn begin_run(&mut self, plan: RestartPlan, snapshot: &Snapshot) -> SessionRequest {
         self.remember_run(snapshot);
         let settings = mem::take(&mut self.settings);
         let layout = mem::take(&mut self.frame.settings);
@@ -335,7 +331,7 @@ impl Ui {
         self.frame.settings = layout;
         self.selection.is_routed = is_routed;
         self.status.show(plan.confirmation);
-        LaboratoryRequest::Restart(plan.run)
+        SessionRequest::Restart(plan.run)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Brings the state of the screen up to date with a new snapshot.
 
-use laggard_live::{Endpoints, Snapshot, StepFocus};
 use laggard_sim::scenario::Drawing;
+use laggard_view::{Endpoints, Snapshot, StepFocus};
 
 use crate::tui::state::{ListKind, Overlay, SidePanel, Ui, View, message_entries, verdict_entries};
 

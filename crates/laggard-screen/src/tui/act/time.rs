@@ -1,8 +1,9 @@
 //! Actions that control the clock and the script, and that go to branches.
 
 use laggard_explain::stage::is_stage;
-use laggard_live::{LaboratoryRequest, Snapshot, Speed, sentences::Refusal};
+use laggard_session::SessionRequest;
 use laggard_sim::action::Condition;
+use laggard_view::{Snapshot, Speed, sentences::Refusal};
 
 use crate::tui::{
     frame::coach,
@@ -24,15 +25,15 @@ impl Ui {
             self.forget_old_run();
         }
         let request = match action {
-            Action::PauseOrRun if snapshot.clock.is_running() => LaboratoryRequest::Pause,
-            Action::PauseOrRun => LaboratoryRequest::Play,
-            Action::StepForward => LaboratoryRequest::Step,
-            Action::StepBack => LaboratoryRequest::StepBack,
+            Action::PauseOrRun if snapshot.clock.is_running() => SessionRequest::Pause,
+            Action::PauseOrRun => SessionRequest::Play,
+            Action::StepForward => SessionRequest::Step,
+            Action::StepBack => SessionRequest::StepBack,
             Action::Slower => self.set_speed(snapshot.clock.speed.slower()),
             Action::Faster => self.set_speed(snapshot.clock.speed.faster()),
-            Action::ToLatest => LaboratoryRequest::ToEnd,
-            Action::Undo => LaboratoryRequest::Undo,
-            Action::Redo => LaboratoryRequest::Redo,
+            Action::ToLatest => SessionRequest::ToEnd,
+            Action::Undo => SessionRequest::Undo,
+            Action::Redo => SessionRequest::Redo,
             Action::NextSentence if snapshot.stage_hint().is_some() => {
                 self.program.shows_hint = !self.program.shows_hint;
                 return Ok(Vec::new());
@@ -48,17 +49,17 @@ impl Ui {
             Action::NextSentence if self.question.is_open() => {
                 return self.on_question_action(Action::Reveal, snapshot);
             }
-            Action::NextSentence => LaboratoryRequest::NextSentence,
-            Action::PreviousSentence => LaboratoryRequest::PreviousSentence,
+            Action::NextSentence => SessionRequest::NextSentence,
+            Action::PreviousSentence => SessionRequest::PreviousSentence,
             // The only remaining action of the clock is `RunUntilConverged`.
-            _ => LaboratoryRequest::RunThrough(Condition::Converged { within: None }),
+            _ => SessionRequest::RunThrough(Condition::Converged { within: None }),
         };
         Ok(vec![Effect::Request(request)])
     }
 
-    fn set_speed(&mut self, speed: Speed) -> LaboratoryRequest {
+    fn set_speed(&mut self, speed: Speed) -> SessionRequest {
         self.status.show(format!("speed {speed}"));
-        LaboratoryRequest::SetSpeed(speed)
+        SessionRequest::SetSpeed(speed)
     }
 
     /// Handles the forward key of a presenter's remote by doing what a teacher would do next. It
@@ -87,7 +88,7 @@ impl Ui {
                 return Ok(vec![Effect::Action(action)]);
             }
         }
-        Ok(vec![Effect::Request(LaboratoryRequest::Step)])
+        Ok(vec![Effect::Request(SessionRequest::Step)])
     }
 
     /// Lists the branches.

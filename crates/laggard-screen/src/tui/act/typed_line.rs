@@ -11,11 +11,11 @@
 //! a phrase with a value             write hello
 //! ```
 
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_preset::problem::{nearest, quoted};
 use laggard_support::text::join;
+use laggard_view::{Snapshot, sentences::Refusal};
 
-use super::wish::{operation_entry, wait_entry};
+use super::phrase_entry::{operation_entry, wait_entry};
 use crate::tui::{
     keys::{self, Action, TABLE},
     phrases::{Reading, Word, WordKind, names_place, readings, split_words},
@@ -227,7 +227,7 @@ impl Ui {
             {
                 continue;
             }
-            match self.wish_entry(reading, &words, index, snapshot) {
+            match self.phrase_entry(reading, &words, index, snapshot) {
                 Some(Ok(entry)) => return LineMeaning::Entry(entry),
                 Some(Err(why)) => drop(dropping.get_or_insert((reading, why))),
                 None => {}

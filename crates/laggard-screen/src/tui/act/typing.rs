@@ -2,14 +2,15 @@
 
 use std::mem;
 
-use laggard_live::{
-    LaboratoryRequest, Snapshot,
-    sentences::{Headline, Refusal},
-};
 use laggard_preset::settings::Restart;
+use laggard_session::SessionRequest;
 use laggard_sim::{KeyId, action::Command};
 use laggard_support::text::capitalize;
 use laggard_term::guard::MouseCapture;
+use laggard_view::{
+    Snapshot,
+    sentences::{Headline, Refusal},
+};
 use laggard_widgets::members::numbered_replica;
 
 use crate::tui::{
@@ -227,15 +228,15 @@ impl Ui {
                 }
                 vec![Effect::Action(action)]
             }
-            ListChoice::Branch(index) => request(LaboratoryRequest::Switch(index)),
+            ListChoice::Branch(index) => request(SessionRequest::Switch(index)),
             ListChoice::Moment(at, node) => {
                 self.selection.replica = node;
-                request(LaboratoryRequest::SeekAnomaly(at))
+                request(SessionRequest::SeekAnomaly(at))
             }
             ListChoice::Verdicts => self.open_verdicts(snapshot),
             ListChoice::Replay => [
-                LaboratoryRequest::Seek(snapshot.run().beginning()),
-                LaboratoryRequest::Play,
+                SessionRequest::Seek(snapshot.run().beginning()),
+                SessionRequest::Play,
             ]
             .map(Effect::Request)
             .into(),
@@ -290,9 +291,9 @@ impl Ui {
                 effects
             }
             ListChoice::Submit(action, commands) => self.submit_typed(action, commands, snapshot),
-            ListChoice::Wait(span) => request(LaboratoryRequest::Wait(span)),
+            ListChoice::Wait(span) => request(SessionRequest::Wait(span)),
             ListChoice::RunUntil(condition, key) => {
-                request(LaboratoryRequest::RunUntil(condition, key))
+                request(SessionRequest::RunUntil(condition, key))
             }
             ListChoice::NewRun(restart, settings) => {
                 self.begin_run_with(&restart, settings, snapshot)?
@@ -305,7 +306,7 @@ impl Ui {
             ListChoice::ResumeLesson { lesson, next_step } => {
                 vec![
                     Effect::OpenPreset(lesson),
-                    Effect::Request(LaboratoryRequest::RunScriptTo(next_step)),
+                    Effect::Request(SessionRequest::RunScriptTo(next_step)),
                 ]
             }
             ListChoice::Refused(why) => return Err(why),
@@ -325,7 +326,7 @@ impl Ui {
         let mut plan = RestartPlan::new(restart, snapshot, source).map_err(refusal)?;
         plan.run.commands.extend(settings);
         // The next change of a setting is an action of its own.
-        let leave = LaboratoryRequest::LeaveSettings { back_to: None };
+        let leave = SessionRequest::LeaveSettings { back_to: None };
         Ok([self.begin_run(plan, snapshot), leave]
             .map(Effect::Request)
             .into())

@@ -16,7 +16,7 @@ const DOWNLOADED: &str = "# downloaded\n";
 
 /// Takes the answers from the working file, if there is one, and learns whether the student holds
 /// them. Another window may have written it.
-pub(crate) fn read_answers(assignment: &mut Assignment) -> Result<(), SheetError> {
+pub fn read_answers(assignment: &mut Assignment) -> Result<(), SheetError> {
     let Some(bytes) = read_file(&assignment.working_file)? else {
         return Ok(());
     };
@@ -39,7 +39,7 @@ pub(super) fn working_text(assignment: &Assignment) -> String {
 }
 
 /// Reads a file of answers. Returns `None` if there is no such file.
-pub(crate) fn read_sheet(path: &Path) -> Result<Option<AnswerSheet>, SheetError> {
+pub fn read_sheet(path: &Path) -> Result<Option<AnswerSheet>, SheetError> {
     let bytes = read_file(path)?;
     bytes.map(|bytes| AnswerSheet::parse(&bytes)).transpose()
 }
@@ -54,7 +54,7 @@ fn read_file(path: &Path) -> Result<Option<Vec<u8>>, SheetError> {
 }
 
 /// Returns the working files in `folder` that the web page has stored for a homework called `file`.
-pub(crate) fn hidden_files(folder: &Path, file: &str) -> impl Iterator<Item = PathBuf> {
+pub fn hidden_files(folder: &Path, file: &str) -> impl Iterator<Item = PathBuf> {
     let ending = format!(".{file}");
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     entries

@@ -4,16 +4,16 @@ mod screen_state;
 
 use std::{collections::VecDeque, sync::Arc};
 
-use laggard_live::{
-    ActorHandle, EndedSession, JournalFolder, SavedRun, Snapshot, StatePart,
-    class::participants::ClassState, sentences::Refusal,
+use laggard_session::{
+    ActorHandle, EndedSession, JournalFolder, SavedRun, StatePart, class::participants::ClassState,
 };
-use screen_state::{SavedScreen, ScreenState};
+use laggard_view::{Snapshot, sentences::Refusal};
 
 use crate::tui::{
     keys::{self, Action},
     state::{Effect, StatusLine, Ui},
 };
+use screen_state::{SavedScreen, ScreenState};
 
 #[derive(Debug, Default)]
 pub(crate) struct SessionResumer {

@@ -8,20 +8,17 @@ use std::{
     sync::Arc,
 };
 
-use laggard_live::{
-    JOURNAL_EXTENSION, Snapshot, encode_journal, encode_session, saved::EncodeSessionError,
-};
 use laggard_practice::SheetError;
+use laggard_session::{
+    JOURNAL_EXTENSION, encode_journal, encode_session, saved::EncodeSessionError,
+};
 use laggard_support::{
     files::{WriteMode, begin_new_file, write_whole_file},
     io::describe_io_error,
-};
-use laggard_term::{
-    cast::AsciicastWriter,
-    input::now,
     shell::{shell_quote, with_program_option},
-    svg,
 };
+use laggard_term::{cast::AsciicastWriter, input::now, svg};
+use laggard_view::Snapshot;
 use ratatui::layout::Size;
 use tokio::time::Instant;
 
@@ -38,7 +35,7 @@ const MAX_FILE_NUMBER: u32 = 999;
 
 /// The reason why a file was not saved, or why a recording ended.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum SaveError {
+pub enum SaveError {
     /// No preset can express the session, and a journal cannot run its program.
     #[error(transparent)]
     NotAPreset(#[from] EncodeSessionError),
@@ -75,7 +72,7 @@ pub(crate) fn screenshot(
 
 /// A session up to its playhead, as a preset, or as a journal if no preset can express it.
 #[derive(Debug, Clone)]
-pub(crate) struct SessionFile {
+pub struct SessionFile {
     stem: String,
     ending: &'static str,
     pub(super) text: Arc<str>,
@@ -142,7 +139,7 @@ pub(super) fn answers(assignment: &mut Assignment) -> Result<(), SaveError> {
 }
 
 /// Writes the file that the student hands in. Returns the confirmation for the user.
-pub(crate) fn homework(assignment: &mut Assignment) -> Result<String, SaveError> {
+pub fn homework(assignment: &mut Assignment) -> Result<String, SaveError> {
     merge_working_file(assignment)?;
     download(assignment)?;
     write_working_file(assignment)?;

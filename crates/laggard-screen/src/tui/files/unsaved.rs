@@ -2,8 +2,8 @@
 
 use std::io;
 
-use laggard_live::Snapshot;
 use laggard_practice::letter;
+use laggard_view::Snapshot;
 
 use super::{
     homework::read_answers,
@@ -16,7 +16,7 @@ use crate::tui::{
 
 /// Something that would be lost if the program ended now.
 #[derive(Debug)]
-pub(crate) enum UnsavedWork {
+pub enum UnsavedWork {
     Answers(Box<Assignment>),
     /// A table of votes.
     Votes(String),
@@ -27,7 +27,7 @@ pub(crate) enum UnsavedWork {
 
 impl UnsavedWork {
     /// Returns the game's progress if its last save has failed.
-    pub(crate) fn of_game(file: &ProgressFile) -> Vec<Self> {
+    pub fn of_game(file: &ProgressFile) -> Vec<Self> {
         if file.is_unsaved() {
             vec![Self::Progress(file.clone())]
         } else {
@@ -169,17 +169,17 @@ impl WorkSaver {
 
 /// The result of a sitting. Its messages are printed once the terminal is restored.
 #[derive(Debug)]
-pub(crate) struct Ending {
+pub struct Ending {
     /// The exit status, or the error that has ended the sitting.
-    pub(crate) status: io::Result<u8>,
+    pub status: io::Result<u8>,
     /// The results of [`UnsavedWork::save`].
-    pub(crate) saves: Vec<Result<String, String>>,
-    pub(crate) warning: Option<String>,
+    pub saves: Vec<Result<String, String>>,
+    pub warning: Option<String>,
 }
 
 impl Ending {
     /// Tries to save `work`, however the sitting has ended.
-    pub(crate) fn after_saving(
+    pub fn after_saving(
         status: io::Result<u8>,
         work: impl IntoIterator<Item = UnsavedWork>,
     ) -> Self {

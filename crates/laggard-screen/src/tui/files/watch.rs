@@ -1,5 +1,5 @@
 //! `--watch` polls the files of the open preset and of the program a few times a second. After a
-//! save, the laboratory plays the run again.
+//! save, the session plays the run again.
 //!
 //! Editors save in steps. They first empty the file or move it away, and then write it. So a file
 //! is loaded only once it has stopped changing, and a broken or truncated file is loaded only after
@@ -13,10 +13,11 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use laggard_live::{LaboratoryRequest, ReloadReport, Snapshot};
 use laggard_preset::{ReportLine, WithChanges as _, document::read_bytes};
 use laggard_run::Timeline;
+use laggard_session::SessionRequest;
 use laggard_sim::{KeyId, Seed, protocol::program::Program, scenario::Scenario};
+use laggard_view::{ReloadReport, Snapshot};
 
 use crate::{
     presets::{UnsuitablePreset, find_preset},
@@ -97,7 +98,7 @@ struct FileVersion {
 pub(crate) enum WatchEvent {
     /// The notice on the screen has changed.
     Redraw,
-    Reload(LaboratoryRequest),
+    Reload(SessionRequest),
 }
 
 impl FileVersion {
@@ -362,7 +363,7 @@ impl PresetWatcher {
             .keys
             .get(ui.selection.key(snapshot).index())
             .cloned();
-        WatchEvent::Reload(LaboratoryRequest::Reload(scenario, seed))
+        WatchEvent::Reload(SessionRequest::Reload(scenario, seed))
     }
 
     /// Returns the mistake that a file still has, or else the problems of the last reload.

@@ -7,16 +7,14 @@
 use std::slice::from_ref;
 
 use laggard_explain::sentences::short_name;
-use laggard_live::{
+use laggard_run::script::LessonPrompt;
+use laggard_sim::{FloodKind, OperationId};
+use laggard_support::text_layout::{cells, wrap_words};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{
     GoalAttempt, GoalProgress, PauseKind, RepairMechanism, Snapshot, StageEnding,
     caption::CaptionKind,
     sentences::{self, Headline, split_first_sentence},
-};
-use laggard_run::script::LessonPrompt;
-use laggard_sim::{FloodKind, OperationId};
-use laggard_term::{
-    paint::{cells, wrap_words},
-    theme::{ColourRole, Styles},
 };
 use laggard_widgets::flow::flow;
 use ratatui::{

@@ -16,9 +16,12 @@ mod partition;
 mod replication;
 mod sql;
 
-use laggard_explain::sentences::{mid_sentence, possessive};
-use laggard_explain::{EventCategory, diagnosis::RepairPlan, stage::is_stage};
-use laggard_live::{Snapshot, SqlStatus, caption::CaptionKind};
+use laggard_explain::{
+    EventCategory,
+    diagnosis::RepairPlan,
+    sentences::{mid_sentence, possessive},
+    stage::is_stage,
+};
 use laggard_run::{CommandSource, LoggedCommand, check::Loss};
 use laggard_sim::{
     NodeId,
@@ -26,6 +29,7 @@ use laggard_sim::{
     client_name,
 };
 use laggard_support::text::{clip, pluralize};
+use laggard_view::{Snapshot, SqlStatus, caption::CaptionKind};
 
 pub(crate) use self::advice::Advice;
 #[cfg(test)]

@@ -2,9 +2,10 @@
 //! caption.
 
 use laggard_explain::sentences::{name_list, short_name};
-use laggard_live::{Snapshot, sentences::Headline};
 use laggard_sim::NodeId;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::ColourRole;
+use laggard_view::{Snapshot, sentences::Headline};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,

@@ -19,13 +19,13 @@ mod hidden_names;
 
 use std::mem;
 
-use laggard_live::{Snapshot, diagram::Actor};
 use laggard_sim::action::Command;
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{Snapshot, diagram::Actor};
 use laggard_widgets::{
     cluster::{ClusterPicture, NetworkLayout},
-    diagram::{DiagramPicture, DiagramRoom, Timeline},
+    diagram::{DiagramPicture, DiagramRoom, TimelineState},
     drawings::ScriptDrawing,
     events::EventTable,
     metrics::{Metrics, score_line},
@@ -174,7 +174,7 @@ impl<'a> Canvas<'a> {
         } else if self.ui.views.join.is_open {
             self.draw_join_page(page);
         } else {
-            self.draw_laboratory(page);
+            self.draw_session(page);
         }
         let is_over_page =
             self.ui.summary_page != SummaryPage::Hidden || self.ui.views.join.is_open;
@@ -223,7 +223,7 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws the header, the body, and below it either a panel or the footer.
-    fn draw_laboratory(&mut self, area: Rect) {
+    fn draw_session(&mut self, area: Rect) {
         let [header, area] = Layout::vertical([Length(HEADER_HEIGHT), Fill(1)])
             .spacing(self.row_from(HEADER_BLANK_FROM))
             .areas(area);
@@ -646,7 +646,7 @@ impl<'a> Canvas<'a> {
             size: area.as_size(),
             spare_rows: self.blank_above(area) + self.blank(),
         };
-        Timeline::has_diagram(snapshot, area.width).then(|| {
+        TimelineState::has_diagram(snapshot, area.width).then(|| {
             ui.views
                 .timeline
                 .diagram
@@ -886,8 +886,8 @@ pub(crate) fn inner_width(width: u16) -> u16 {
     WIDE.clamp(width - 6, width - 2)
 }
 
-/// Returns true if a terminal of this size can show the laboratory.
-pub(crate) fn is_large_enough(screen: Size) -> bool {
+/// Returns true if a terminal of this size can show the session.
+pub fn is_large_enough(screen: Size) -> bool {
     MIN_SIZES
         .iter()
         .any(|size| screen.width >= size.width && screen.height >= size.height)

@@ -1,6 +1,6 @@
 //! Draws the screen for a file or the clipboard.
 
-use laggard_live::Snapshot;
+use laggard_view::Snapshot;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},

@@ -9,11 +9,11 @@
 //! (the caption)
 //! ```
 
-use laggard_live::{Snapshot, diagram::DiagramPart};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::SimTime;
-use laggard_support::text::join;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::join, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{Snapshot, diagram::DiagramPart};
 use laggard_widgets::flow::flow;
 use ratatui::{
     buffer::Buffer,
@@ -137,12 +137,12 @@ impl<'a> Surroundings<'a> {
 }
 
 /// Returns the time of `snapshot`, as the clock shows it.
-pub(crate) fn clock_time(snapshot: &Snapshot) -> String {
+pub fn clock_time(snapshot: &Snapshot) -> String {
     clock_text(snapshot.run().position().time.since(SimTime::ZERO))
 }
 
 /// Returns the time at which `part` ends, after that of its first row if the run has earlier ones.
-pub(crate) fn times(snapshot: &Snapshot, part: &DiagramPart) -> String {
+pub fn times(snapshot: &Snapshot, part: &DiagramPart) -> String {
     let end = clock_time(snapshot);
     match part.begins {
         Some(begins) => format!("{} to {end}", clock_text(begins.since(SimTime::ZERO))),

@@ -19,15 +19,13 @@
 
 use std::sync::Arc;
 
-use laggard_live::{Highlight, Snapshot, sentences::split_first_sentence};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{OperationId, scenario::Scenario};
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Highlight, Snapshot, sentences::split_first_sentence};
 use laggard_widgets::{
-    cluster::{StoryRow, UntoldRow},
+    cluster::{OverflowRow, StoryRow},
     drawn::Statement,
     spacing::row_if,
 };
@@ -46,10 +44,12 @@ use super::{
     coach,
     notice::Notice,
 };
-use crate::course::lessons::opening_story;
-use crate::tui::{
-    panels::{QuestionLines, QuestionRoom, QuestionWidget},
-    state::{FooterHeight, FooterSpace, LastFrame, StatusLine, Ui, View},
+use crate::{
+    course::lessons::opening_story,
+    tui::{
+        panels::{QuestionLines, QuestionRoom, QuestionWidget},
+        state::{FooterHeight, FooterSpace, LastFrame, StatusLine, Ui, View},
+    },
 };
 
 /// An exported frame has no status row.
@@ -210,9 +210,9 @@ impl<'a> Footer<'a> {
             .collect()
     }
 
-    fn untold_row(&self, items: &[Highlight]) -> Statement {
+    fn overflow_row(&self, items: &[Highlight]) -> Statement {
         let styles = self.ui.styles();
-        let row = UntoldRow::new(self.ui.picture_throttle.shown(self.snapshot), items, styles);
+        let row = OverflowRow::new(self.ui.picture_throttle.shown(self.snapshot), items, styles);
         if self.snapshot.comparison.is_none() {
             return row.line(self.space.width);
         }
@@ -252,7 +252,7 @@ impl StatefulWidget for Footer<'_> {
         let story = self.story(frame);
         let story = story.filter(|story| untold.iter().all(|item| story.items.contains(item)));
         let is_story = story.is_some();
-        let statement = story.or_else(|| (!untold.is_empty()).then(|| self.untold_row(&untold)));
+        let statement = story.or_else(|| (!untold.is_empty()).then(|| self.overflow_row(&untold)));
 
         let usual_rows = area.height.saturating_sub(self.space.blank);
         let free_rows = if !self.is_question && is_blank_above(area, buffer) {

@@ -11,14 +11,11 @@ mod rules;
 use std::ops::RangeInclusive;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{PauseKind, PlayheadCount, Snapshot, Speed};
 use laggard_preset::settings::network::LATENCY;
 use laggard_sim::{KeyId, SimDuration};
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{PauseKind, PlayheadCount, Snapshot, Speed};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},

@@ -9,16 +9,12 @@
 //! ```
 
 use laggard_explain::sentences::is_second_person;
-use laggard_live::PauseKind;
-use laggard_live::{GoalAttempt, GoalProgress, Snapshot};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{LinkCut, NodeStatus};
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
-use laggard_widgets::diagram::{Form, Timeline};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{GoalAttempt, GoalProgress, PauseKind, Snapshot};
+use laggard_widgets::diagram::{Form, TimelineState};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -151,7 +147,7 @@ impl<'a> KeyLine<'a> {
         let mut hints = Hints {
             layer,
             list: Vec::new(),
-            has_diagram: Timeline::has_diagram(snapshot, width),
+            has_diagram: TimelineState::has_diagram(snapshot, width),
             has_fixed_keys: false,
         };
         if !ui.status.warnings.is_empty() {

@@ -1,8 +1,8 @@
 //! What the screen says at the end of a stage.
 
 use laggard_explain::stage::{self, StageResult};
-use laggard_live::{Snapshot, StageEnding, sentences::Headline};
-use laggard_term::shell::shell_quote;
+use laggard_support::shell::shell_quote;
+use laggard_view::{Snapshot, StageEnding, sentences::Headline};
 
 use crate::tui::{
     keys::{self, Action, View},

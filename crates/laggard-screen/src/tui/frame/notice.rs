@@ -1,15 +1,12 @@
 //! The notice in the status row: the reason why the last key was refused, or a warning. The response
 //! to a key stands there only while a panel or the text of a script takes the place of the caption.
 
-use laggard_live::{
+use laggard_support::{text::capitalize, text_layout::wrap_words};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{
     Snapshot, StatusMessage,
     caption::CaptionKind,
     sentences::{Headline, RUNS_DIFFER},
-};
-use laggard_support::text::capitalize;
-use laggard_term::{
-    paint::wrap_words,
-    theme::{ColourRole, Styles},
 };
 use ratatui::{style::Modifier, text::Line};
 
@@ -64,7 +61,7 @@ impl Notice {
     }
 }
 
-/// Returns the message with which the laboratory has stopped at an anomaly or at the difference
+/// Returns the message with which the session has stopped at an anomaly or at the difference
 /// between two runs. It is about the run, so it belongs in the caption.
 pub(crate) fn finding(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
     let StatusLine::Reported(message) = response(ui, snapshot)? else {

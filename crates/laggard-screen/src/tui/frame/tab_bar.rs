@@ -7,10 +7,8 @@
 
 use std::ops::RangeInclusive;
 
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 use strum::VariantArray;
 

@@ -2,7 +2,7 @@
 
 use std::{io, ops::ControlFlow, sync::Arc};
 
-use laggard_live::class::participants::ClassState;
+use laggard_session::class::participants::ClassState;
 use laggard_term::{
     event_loop::{Application, Terminal, UserInput},
     guard::TerminalGone,
@@ -19,7 +19,7 @@ use super::{
 use crate::tui::files::unsaved::{Ending, UnsavedWork};
 
 /// Runs until the player quits, and then saves the progress if that has failed before.
-pub(crate) async fn run(terminal: &mut Terminal, game: GameScreen, queries: Queries) -> Ending {
+pub async fn run(terminal: &mut Terminal, game: GameScreen, queries: Queries) -> Ending {
     let mut app = GameApp::new(game);
     let status = terminal.run(queries, &mut app).await;
     Ending::after_saving(status, UnsavedWork::of_game(&app.game.file))

@@ -1,12 +1,9 @@
 //! One frame of the game. From the top: title, goal, picture, last events, question, choices, keys.
 
 use laggard_game::{GamePage, PageParagraph, TextTone, time_text};
-use laggard_live::Snapshot;
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use laggard_widgets::cluster::ClusterPicture;
 use ratatui::{
     buffer::Buffer,

@@ -1,11 +1,11 @@
 //! The choices of a page: a row of buttons if they fit, or else a numbered list.
 
 use laggard_game::GameChoice;
-use laggard_support::text::pluralize;
-use laggard_term::{
-    paint::{cells, wrap_words},
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::pluralize,
+    text_layout::{cells, wrap_words},
 };
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},

@@ -4,8 +4,8 @@
 use std::{ops::ControlFlow, sync::Arc};
 
 use laggard_game::{GameChoice, GamePage, GameSession};
-use laggard_live::{
-    ServerInfo, Snapshot, SnapshotSeries,
+use laggard_session::{
+    ServerInfo,
     class::participants::{Classroom, VoteKind},
 };
 use laggard_sim::{KeyId, scenario::PredictionChoice};
@@ -13,6 +13,7 @@ use laggard_term::{
     platform::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
     theme::{Glyphs, Styles, Theme, UNICODE},
 };
+use laggard_view::{Snapshot, SnapshotSeries};
 use ratatui::layout::{Position, Rect};
 
 use super::{ProgressFile, animation::ScriptAnimation};

@@ -2,11 +2,11 @@
 
 use laggard_explain::EventCategory;
 use laggard_game::{LogKind, LogLine, PageParagraph, TextTone, time_text};
-use laggard_support::text::join;
-use laggard_term::{
-    paint::{cells, wrap_words},
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::join,
+    text_layout::{cells, wrap_words},
 };
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
 
 /// The maximum width of text, because longer lines are hard to read.

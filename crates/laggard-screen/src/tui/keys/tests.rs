@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use laggard_live::sentences::Refusal;
 use laggard_sim::action::{NodeFault, NodeStatus};
 use laggard_term::platform::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
+use laggard_view::sentences::Refusal;
 use strum::VariantArray;
 
 use super::*;

@@ -1,5 +1,6 @@
 //! The four views, in the order of the tab bar.
 
+use clap::{ValueEnum, builder::PossibleValue};
 use laggard_sim::scenario::OpeningView;
 use strum::{IntoStaticStr, VariantArray};
 
@@ -61,5 +62,15 @@ impl From<OpeningView> for View {
             OpeningView::Events => Self::Events,
             OpeningView::Metrics => Self::Metrics,
         }
+    }
+}
+
+impl ValueEnum for View {
+    fn value_variants<'a>() -> &'a [Self] {
+        Self::VARIANTS
+    }
+
+    fn to_possible_value(&self) -> Option<PossibleValue> {
+        Some(PossibleValue::new(self.name()).help(self.doc()))
     }
 }

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use laggard_explain::sentences::values_text;
-use laggard_live::{Snapshot, TraceProgress, TraceStep, TraceTarget};
+use laggard_view::{Snapshot, TraceProgress, TraceStep, TraceTarget};
 
 /// Returns a line for each step, unless a question hides them.
 pub(crate) fn cache_steps(snapshot: &Snapshot) -> Vec<String> {

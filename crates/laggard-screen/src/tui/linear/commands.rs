@@ -1,7 +1,7 @@
 //! Finds the words that only line mode has. Every other line goes to the reader of `:`.
 
-use laggard_live::Snapshot;
 use laggard_sim::NodeId;
+use laggard_view::Snapshot;
 use strum::VariantArray;
 use thiserror::Error;
 

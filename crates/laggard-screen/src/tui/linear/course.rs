@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use laggard_live::{LaboratoryRequest, Snapshot, StepFocus};
 use laggard_run::script::{LessonPrompt, is_prompt};
+use laggard_session::SessionRequest;
 use laggard_sim::scenario::{Drawing, StepAction};
 use laggard_support::text::join;
+use laggard_view::{Snapshot, StepFocus};
 use laggard_widgets::drawings::operation_sentences;
 
 use super::{
@@ -18,7 +19,7 @@ const ALL_ANSWERED: &str = "You have answered every question. Type quit to end."
 
 impl Repl {
     /// Makes the open preset, which is called `lesson`, a part of `course`.
-    pub(crate) fn join_course(&mut self, lesson: String, course: Vec<String>, practice_seed: u64) {
+    pub fn join_course(&mut self, lesson: String, course: Vec<String>, practice_seed: u64) {
         self.ui.preset = Some(lesson);
         self.ui.options.course = course.into();
         self.ui.options.practice_seed = practice_seed;
@@ -30,8 +31,8 @@ impl Repl {
 
     /// Returns true if `request` plays the steps before a problem, or before a question about
     /// operations. Their events would give the answer away, because they name the anomalies.
-    pub(super) fn would_reveal_answer(&mut self, request: &LaboratoryRequest) -> bool {
-        use LaboratoryRequest::{NextSentence, SkipScriptTo};
+    pub(super) fn would_reveal_answer(&mut self, request: &SessionRequest) -> bool {
+        use SessionRequest::{NextSentence, SkipScriptTo};
         if !matches!(request, NextSentence | SkipScriptTo(_)) {
             return false;
         }
@@ -127,7 +128,7 @@ impl Repl {
     }
 
     /// Opens a homework, and prints its first question without an answer.
-    pub(crate) fn with_homework(assignment: Assignment, say: LineOutput<'_>) -> Self {
+    pub fn with_homework(assignment: Assignment, say: LineOutput<'_>) -> Self {
         let say = &mut |text: &str| say_plain_lines(text, say);
         say(&format!(
             "This is the homework of {}. Each answer is saved for {}, the file to hand in.",

@@ -1,8 +1,8 @@
 //! The state of a replica or a cache, as a row of line mode or as the predicate of a sentence.
 
-use laggard_live::{OutdatedEntry, ReplicaFreshness, Snapshot};
 use laggard_sim::{CacheId, NodeId, action::Membership};
 use laggard_support::text::{capitalize, join, pluralize};
+use laggard_view::{OutdatedEntry, ReplicaFreshness, Snapshot};
 use laggard_widgets::{
     members::{is_future_owner, membership_words},
     outage_label::OutageLabel,

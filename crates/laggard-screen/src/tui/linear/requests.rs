@@ -1,4 +1,4 @@
-//! Sends requests to the laboratory, which runs as fast as it can, and prints their results.
+//! Sends requests to the session, which runs as fast as it can, and prints their results.
 //!
 //! Where the screen would open a list, the rest of the line chooses an entry: by its label, by its
 //! number, or by words that only this entry contains. If a list opens another one,
@@ -11,8 +11,9 @@
 use std::{cell::Cell, mem, sync::Arc};
 
 use laggard_explain::EventCategory;
-use laggard_live::{Laboratory, LaboratoryRequest, RequestResult, Snapshot};
 use laggard_run::{CommandSource, check::Verdict};
+use laggard_session::{LiveSession, RequestResult, SessionRequest};
+use laggard_view::Snapshot;
 
 use super::{output::LineOutput, state::Repl};
 use crate::{
@@ -76,15 +77,15 @@ impl Repl {
     }
 
     /// Carries out a request, and prints its events, the script's new text and the new time.
-    pub(super) fn handle_request(&mut self, request: LaboratoryRequest, say: LineOutput<'_>) {
+    pub(super) fn handle_request(&mut self, request: SessionRequest, say: LineOutput<'_>) {
         let Some(request) = without_clock(request) else {
             return;
         };
         // After practice, the lesson is replayed only to restore the picture on its summary page.
         let is_silent_replay = self.ui.summary_page == SummaryPage::Lesson
-            && matches!(request, LaboratoryRequest::RunScriptTo(_));
+            && matches!(request, SessionRequest::RunScriptTo(_));
         let changes_time = changes_time(&request);
-        let before = self.laboratory.timeline().position();
+        let before = self.live.timeline().position();
         let is_silent = Cell::new(true);
         let say = &mut |text: &str| {
             is_silent.set(false);
@@ -93,12 +94,12 @@ impl Repl {
             }
         };
         match request {
-            LaboratoryRequest::Comparison(_) => say("side by side works only on the screen"),
-            LaboratoryRequest::Step => self.step(say),
+            SessionRequest::Comparison(_) => say("side by side works only on the screen"),
+            SessionRequest::Step => self.step(say),
             request => self.run_request(request, say),
         }
         self.print_script(say);
-        let after = self.laboratory.timeline().position();
+        let after = self.live.timeline().position();
         let is_problem = self.ui.exercise.is_active() && self.is_asking();
         // An unchanged time is printed only if the line would otherwise get no answer.
         let is_worth_saying = after != before || is_silent.get();
@@ -112,57 +113,55 @@ impl Repl {
         let snapshot = self.snapshot();
         let selected = self.ui.explained(&snapshot);
         let request = if self.ui.explanation.follows_latest {
-            LaboratoryRequest::ExplainLatest(selected)
+            SessionRequest::ExplainLatest(selected)
         } else {
-            LaboratoryRequest::Explain(Some(selected))
+            SessionRequest::Explain(Some(selected))
         };
         self.ui.side_panel = SidePanel::Closed;
         self.run_request(request, say);
-        self.laboratory.finish_diagnosis();
+        self.live.finish_diagnosis();
         let explanation = self.snapshot().diagnosis.explanation.clone();
         say(&explanation.lines.join("\n"));
-        self.run_request(LaboratoryRequest::Explain(None), say);
+        self.run_request(SessionRequest::Explain(None), say);
     }
 
     /// Steps to the next event that is printed.
     fn step(&mut self, say: LineOutput<'_>) {
         for _ in 0..MAX_SILENT_STEPS {
-            let result = self.laboratory.handle(LaboratoryRequest::Step);
-            if print_events(&self.laboratory, &mut self.reported_step, say) || result.is_err() {
+            let result = self.live.handle(SessionRequest::Step);
+            if print_events(&self.live, &mut self.reported_step, say) || result.is_err() {
                 return print_result(result, say);
             }
         }
     }
 
     /// Handles a request and runs until everything that it waits for has happened.
-    fn run_request(&mut self, request: LaboratoryRequest, say: LineOutput<'_>) {
-        let has_events = matches!(request, LaboratoryRequest::Execute(..));
+    fn run_request(&mut self, request: SessionRequest, say: LineOutput<'_>) {
+        let has_events = matches!(request, SessionRequest::Execute(..));
         let plays_script = match request {
-            LaboratoryRequest::NextSentence => true,
-            LaboratoryRequest::SkipScriptTo(_) => self.ui.exercise.is_active(),
+            SessionRequest::NextSentence => true,
+            SessionRequest::SkipScriptTo(_) => self.ui.exercise.is_active(),
             _ => false,
         };
         let prints_events = !self.would_reveal_answer(&request);
-        let result = self.laboratory.handle(request);
+        let result = self.live.handle(request);
         if prints_events && (has_events || plays_script) {
-            print_events(&self.laboratory, &mut self.reported_step, say);
+            print_events(&self.live, &mut self.reported_step, say);
         }
         // The events that a jump in time has passed over are not printed.
-        self.reported_step = self.laboratory.timeline().position().step;
+        self.reported_step = self.live.timeline().position().step;
         print_result(result, say);
-        let result = self
-            .laboratory
-            .run_to_completion(1, MAX_STEPS, |laboratory| {
-                if prints_events {
-                    print_events(laboratory, &mut self.reported_step, say);
-                }
-            });
+        let result = self.live.run_to_completion(1, MAX_STEPS, |live| {
+            if prints_events {
+                print_events(live, &mut self.reported_step, say);
+            }
+        });
         // In this mode, time passes only while a command waits for it.
-        drop(self.laboratory.handle(LaboratoryRequest::Pause));
+        drop(self.live.handle(SessionRequest::Pause));
         if prints_events && plays_script {
-            print_events(&self.laboratory, &mut self.reported_step, say);
+            print_events(&self.live, &mut self.reported_step, say);
         }
-        self.reported_step = self.laboratory.timeline().position().step;
+        self.reported_step = self.live.timeline().position().step;
         print_result(result, say);
 
         self.print_verdicts(say);
@@ -170,7 +169,7 @@ impl Repl {
 
     /// Prints the verdicts on the step of the script that has just ended, if one has.
     fn print_verdicts(&mut self, say: LineOutput<'_>) {
-        let Some(step) = self.laboratory.take_step_result() else {
+        let Some(step) = self.live.take_step_result() else {
             return;
         };
         let snapshot = self.snapshot();
@@ -264,9 +263,9 @@ impl Repl {
 
 /// Prints the events after `reported_step`, the oldest first, and advances it. Returns false if
 /// there are none.
-fn print_events(laboratory: &Laboratory, reported_step: &mut u64, say: LineOutput<'_>) -> bool {
-    let step = laboratory.timeline().position().step;
-    let events = laboratory.events_after(mem::replace(reported_step, step));
+fn print_events(live: &LiveSession, reported_step: &mut u64, say: LineOutput<'_>) -> bool {
+    let step = live.timeline().position().step;
+    let events = live.events_after(mem::replace(reported_step, step));
     // Nothing can be faint here, so the heartbeats of a program are left out.
     let events: Vec<_> = events
         .iter()
@@ -286,13 +285,13 @@ fn print_result(result: RequestResult, say: LineOutput<'_>) {
 
 /// Returns the equivalent of a request for a session without a clock and a screen, or `None` if it
 /// has no meaning there.
-fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
-    use LaboratoryRequest::{
+fn without_clock(request: SessionRequest) -> Option<SessionRequest> {
+    use SessionRequest::{
         CancelReplay, ClearBreakpoint, Comparison, Execute, Frame, Interrupt, Pause, Play, SetSpeed,
     };
     match request {
         Execute(commands, CommandSource::Key(_)) => Some(Execute(commands, CommandSource::Program)),
-        LaboratoryRequest::SetBreakpoint(kind) => Some(LaboratoryRequest::SearchAnomaly(kind)),
+        SessionRequest::SetBreakpoint(kind) => Some(SessionRequest::SearchAnomaly(kind)),
         Play | Pause | Interrupt | SetSpeed(_) | ClearBreakpoint | Comparison(None)
         | CancelReplay | Frame => None,
         request => Some(request),
@@ -300,8 +299,8 @@ fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
 }
 
 /// Returns true if the request may move the run in time, so that the answer must give the time.
-fn changes_time(request: &LaboratoryRequest) -> bool {
-    use LaboratoryRequest::{Comparison, Execute, LeaveSettings, Load, Redo, Restart, Undo};
+fn changes_time(request: &SessionRequest) -> bool {
+    use SessionRequest::{Comparison, Execute, LeaveSettings, Load, Redo, Restart, Undo};
     !matches!(
         request,
         Execute(..) | Undo | Redo | Comparison(_) | Load(..) | Restart(_) | LeaveSettings { .. }

@@ -3,17 +3,17 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_explain::sentences::{client_cut_clause, list_text, sides_text};
-use laggard_live::{
-    AutoPause, ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest,
-    Notification, Snapshot, SqlStatus,
-    sentences::{GOAL_MISSED, goal_reached, promotion_text},
-};
 use laggard_preset::settings::{
     Choice, Section, Setting, TABLE, client::guarantee_setting, network::LATENCY,
 };
+use laggard_session::{AutoPause, LiveSession, SessionOptions, SessionRequest};
 use laggard_sim::{NodeId, Seed, data::KeyState, net::PartitionShape, scenario::Scenario};
 use laggard_support::text::{capitalize, join, pluralize};
 use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
+use laggard_view::{
+    ClockState, GoalProgress, Notification, Snapshot, SqlStatus,
+    sentences::{GOAL_MISSED, goal_reached, promotion_text},
+};
 
 use super::{cache::cache_steps, contents::kept_losers, holder::Holder, output::LineOutput};
 use crate::tui::{
@@ -24,7 +24,7 @@ use crate::tui::{
 /// A session in which typed lines are answered with sentences.
 #[derive(Debug)]
 pub struct Repl {
-    pub(super) laboratory: Laboratory,
+    pub(super) live: LiveSession,
     pub(super) ui: Ui,
     pub(super) saver: WorkSaver,
     /// The events up to this step of the run have been printed.
@@ -38,15 +38,15 @@ pub struct Repl {
 impl Repl {
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
         let ui = Ui::new(Theme::new(ThemeKind::Mono, ColourDepth::None), &ASCII);
-        let options = LaboratoryOptions {
+        let options = SessionOptions {
             seed,
             auto_pause: AutoPause::Never,
             clock: ClockState::Running,
         };
-        let mut laboratory = Laboratory::opened(scenario, options);
-        drop(laboratory.handle(LaboratoryRequest::Pause));
+        let mut live = LiveSession::opened(scenario, options);
+        drop(live.handle(SessionRequest::Pause));
         Self {
-            laboratory,
+            live,
             ui,
             saver: WorkSaver::default(),
             reported_step: 0,
@@ -56,14 +56,14 @@ impl Repl {
     }
 
     /// Returns what quitting must save.
-    pub(crate) fn unsaved(&self) -> Vec<UnsavedWork> {
+    pub fn unsaved(&self) -> Vec<UnsavedWork> {
         self.saver.unsaved(&self.ui)
     }
 
     /// Returns a snapshot without its notification, which was already printed as the result of a
     /// request.
     pub(super) fn snapshot(&mut self) -> Snapshot {
-        let mut snapshot = self.ui.shown(&self.laboratory.snapshot());
+        let mut snapshot = self.ui.shown(&self.live.snapshot());
         snapshot.session.notification = Notification::default();
         snapshot
     }

@@ -193,7 +193,7 @@ fn every_action_does_something_or_says_why_not() {
 }
 
 #[test]
-fn every_key_of_the_laboratory_is_understood() {
+fn every_key_of_the_cluster_is_understood() {
     for entry in &*TABLE {
         let chords = entry
             .keys

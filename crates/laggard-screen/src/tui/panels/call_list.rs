@@ -9,13 +9,13 @@
 //! ```
 
 use laggard_explain::calls::{CALLS_HEADING, NotableCall};
-use laggard_live::Snapshot;
 use laggard_sim::SharedSort;
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::{cells, wrap_parts},
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::clip,
+    text_layout::{cells, wrap_parts},
 };
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use ratatui::{style::Stylize, text::Line};
 
 use crate::tui::state::LastFrame;

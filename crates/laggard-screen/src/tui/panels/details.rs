@@ -1,12 +1,9 @@
 //! The details panel, which Enter opens. It shows everything about the selected replica that its
 //! card leaves out.
 
-use laggard_live::Snapshot;
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use laggard_widgets::flow::flow;
 use ratatui::{
     buffer::Buffer,

@@ -2,17 +2,14 @@
 //! and then the fixes, or the calls of a user's program.
 
 use laggard_explain::{
-    cause::AnswerForm,
-    cause::{Cause, CauseLine, Role, short_value},
+    cause::{AnswerForm, Cause, CauseLine, Role, short_value},
     diagnosis::DiagnosisSubject,
 };
-use laggard_live::{IncidentKind, Snapshot};
 use laggard_preset::terms::GlossaryTerm;
 use laggard_sim::PhrasePart;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{IncidentKind, Snapshot};
 use laggard_widgets::{flow::flow, spacing::row_if};
 use ratatui::{
     buffer::Buffer,

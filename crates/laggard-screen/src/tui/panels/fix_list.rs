@@ -5,9 +5,9 @@ use laggard_explain::{
     fixes::{FixReport, SearchState, TestedFix},
     rerun::CountScope,
 };
-use laggard_live::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use laggard_widgets::flow::flow;
 use ratatui::{
     layout::Rect,

@@ -6,14 +6,14 @@ use laggard_explain::{
     rerun::CountScope,
     statistics::FigureTable,
 };
-use laggard_live::{CompareWith, Snapshot};
 use laggard_sim::units::group_digits;
-use laggard_support::text::{clip, join};
-use laggard_term::{
-    paint::cells,
+use laggard_support::{
     shell::set_options,
-    theme::{ColourRole, Styles},
+    text::{clip, join},
+    text_layout::cells,
 };
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{CompareWith, Snapshot};
 use laggard_widgets::flow::flow;
 use ratatui::{
     buffer::Buffer,

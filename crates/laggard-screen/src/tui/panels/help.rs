@@ -2,11 +2,8 @@
 //! screen. The next page has the full list of actions and terms.
 
 use laggard_preset::terms::TERMS;
-use laggard_support::text::join;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles, ValueColours},
-};
+use laggard_support::{text::join, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles, ValueColours};
 use laggard_widgets::{
     flow::flow,
     spacing::{row_if, split_top},

@@ -1,11 +1,8 @@
 //! A list to choose from: a title, the typed filter, and the entries that match it.
 
-use laggard_live::{PlayheadCount, Snapshot};
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{PlayheadCount, Snapshot};
 use laggard_widgets::{cluster::ClusterPicture, spacing::row_if};
 use ratatui::{
     buffer::Buffer,

@@ -1,9 +1,7 @@
 //! Parts that the settings, the lists, the question and the pages have in common.
 
-use laggard_term::{
-    paint::wrap,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::wrap;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     style::{Color, Style},
     text::Line,

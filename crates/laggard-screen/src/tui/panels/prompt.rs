@@ -1,13 +1,10 @@
 //! The line that the user types, below its usage or the reason why it was refused.
 
 use laggard_explain::sentences::short_name;
-use laggard_live::Snapshot;
 use laggard_sim::data::ValueKind;
-use laggard_support::text::clip;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -15,13 +15,11 @@ mod tiles;
 
 use std::sync::Arc;
 
-use laggard_live::Snapshot;
 use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::PredictionChoice;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 pub(crate) use lines::QuestionLines;
 use ratatui::{
     style::Modifier,

@@ -6,17 +6,19 @@ use std::collections::BTreeMap;
 use laggard_explain::sentences::{
     VERSION_NUMBERS_NOTE, guarantee_text, short_duration, values_text,
 };
-use laggard_live::{ReplicaFreshness, Snapshot, SqlStatus};
 use laggard_sim::{
     ConnectedReplicas, KeyId, NodeId, NodeStatus, RegionView, ReplicaView, SimDuration,
     UpstreamView, WriteId,
     action::SessionMechanism,
     data::{ClockKind, Timestamp, Version},
     describe_skew,
-    protocol::RoleKind,
-    protocol::primary::{ConnectionState, MemberRole, MemberState},
+    protocol::{
+        RoleKind,
+        primary::{ConnectionState, MemberRole, MemberState},
+    },
 };
 use laggard_support::text::{join, pluralize};
+use laggard_view::{ReplicaFreshness, Snapshot, SqlStatus};
 use laggard_widgets::{
     members::membership_words,
     outage_label::{OutageLabel, describe_messages},

@@ -11,7 +11,6 @@ mod meaning;
 
 use std::ops::Range;
 
-use laggard_live::Snapshot;
 use laggard_preset::settings::{
     Section, Setting, SettingKind,
     network::LATENCY,
@@ -19,11 +18,12 @@ use laggard_preset::settings::{
     requests::{READ_LEVEL, WRITE_LEVEL},
 };
 use laggard_sim::{SimDuration, action::ConsistencyLevel};
-use laggard_support::text::{capitalize, clip};
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::{capitalize, clip},
+    text_layout::cells,
 };
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use laggard_widgets::spacing::row_if;
 use ratatui::{
     buffer::Buffer,

@@ -1,14 +1,14 @@
 //! The closing card of a lesson, the last page of a course with all its rules, and the last page of
 //! a homework.
 
-use laggard_live::Snapshot;
 use laggard_practice::PASS_PERCENT;
 use laggard_sim::scenario::Lesson;
-use laggard_support::text::{join, pluralize};
-use laggard_term::{
-    paint::{cells, wrap},
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::{join, pluralize},
+    text_layout::{cells, wrap},
 };
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use ratatui::{
     buffer::Buffer,
     layout::{

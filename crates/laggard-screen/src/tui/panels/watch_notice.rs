@@ -1,10 +1,8 @@
 //! The panel that shows the errors in a watched preset, or the problems of its run.
 
 use laggard_preset::ReportLine;
-use laggard_term::{
-    paint::{cells, wrap_words},
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::{cells, wrap_words};
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},

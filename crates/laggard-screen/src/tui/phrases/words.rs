@@ -1,7 +1,7 @@
 //! Splits a phrase into words, and finds those that are amounts or name a part of the run.
 
-use laggard_live::Snapshot;
 use laggard_sim::{ClientId, KeyId, NodeId, action::ConsistencyLevel, protocol::ReplicaRole};
+use laggard_view::Snapshot;
 
 use crate::tui::vocabulary::{Stems, VOCABULARY, group, stem};
 

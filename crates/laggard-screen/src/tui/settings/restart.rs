@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use laggard_live::{NewRun, Snapshot};
 use laggard_preset::settings::{ChangeWords, NewScenario, Replication, Restart, RestartError};
 use laggard_run::CommandSource;
+use laggard_session::NewRun;
 use laggard_sim::{
     Simulation,
     action::{ClientChange, Command, ReplicationFactor, SettingChange, WritePropagation},
     scenario::Scenario,
 };
 use laggard_support::distinct;
+use laggard_view::Snapshot;
 use laggard_widgets::members::staying_replicas;
 use thiserror::Error;
 

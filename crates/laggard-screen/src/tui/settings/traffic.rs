@@ -1,12 +1,12 @@
 //! Gives each replica a client when the traffic begins.
 
-use laggard_live::{Snapshot, traffic_values};
 use laggard_preset::new_clients::{free_names, vacant_homes};
 use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, Simulation,
     action::{ClientSpec, Command, Traffic, TrafficLevel},
 };
+use laggard_view::{Snapshot, traffic_values};
 
 use crate::tui::keys::{TABLE, main_key};
 

@@ -7,13 +7,13 @@
 use std::sync::Arc;
 
 use laggard_explain::sentences::{client_name, is_second_person, mid_sentence};
-use laggard_live::Snapshot;
 use laggard_preset::new_clients::free_names;
 use laggard_sim::{
     ClientId, NodeId,
     action::{ClientChange, ClientOperation, ClientSpec, Command},
     data::Verb,
 };
+use laggard_view::Snapshot;
 
 /// A client that can make an operation.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,11 +1,11 @@
 //! The tasks that an administrator can perform on the selected SQL server now.
 
-use laggard_live::{Snapshot, SqlStatus};
 use laggard_sim::{
     NodeId, SimDuration,
     action::{AdminOrder, AdminTask as Task, Command},
     protocol::sql::{ApplyState, ReceiverState, SqlRole},
 };
+use laggard_view::{Snapshot, SqlStatus};
 
 use super::{ListChoice, ListEntry};
 

@@ -1,12 +1,12 @@
 //! The messages of the cache in the list of messages, and what the user can do to one of them.
 
 use laggard_explain::sentences::{cache_message_noun, mid_sentence, possessive, values_text};
-use laggard_live::Snapshot;
 use laggard_sim::{
     SimDuration,
     action::{Command, MessageFault},
     cache::{CacheCommand, CacheFault, CacheMessage, CacheMessageKind},
 };
+use laggard_view::Snapshot;
 
 use super::{CommandPlan, ListChoice, ListEntry, refusal};
 use crate::tui::keys::Action;

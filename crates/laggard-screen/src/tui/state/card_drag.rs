@@ -1,10 +1,10 @@
 //! A card that the mouse is dragging, and what its release would do.
 
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_sim::NodeId;
+use laggard_view::{Snapshot, sentences::Refusal};
 use ratatui::layout::Position;
 
-use super::{LastFrame, Sides};
+use super::{LastFrame, PlannedSides};
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct CardDrag {
@@ -19,13 +19,13 @@ impl CardDrag {
         self,
         frame: &LastFrame,
         snapshot: &Snapshot,
-    ) -> Option<Result<Sides, Refusal>> {
+    ) -> Option<Result<PlannedSides, Refusal>> {
         let Self { node, pointer } = self;
         let target = frame.cards.iter().position(|card| card.contains(pointer));
         if target == Some(node.index()) || node.index() >= snapshot.view.replicas.len() {
             return None;
         }
-        let sides = Sides::of(snapshot);
+        let sides = PlannedSides::of(snapshot);
         let own_side = sides.side_of(node);
         let name = snapshot.view.replica_name(node);
         Some(match frame.card_near(pointer) {

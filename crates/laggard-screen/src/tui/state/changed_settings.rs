@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
-use laggard_live::Snapshot;
 use laggard_preset::settings::{Context, Section, Setting, SettingKind, TABLE, cluster::CONFLICTS};
 use laggard_run::{CommandSource, LoggedCommand};
 use laggard_sim::{ClientId, ClusterView, Simulation, action::Command, scenario::Scenario};
 use laggard_support::distinct;
+use laggard_view::Snapshot;
 
 use super::settings_state::client_context;
 

@@ -1,7 +1,6 @@
 //! Turns actions on the cluster into commands, or refuses them.
 
 use laggard_explain::sentences::LatencyRange;
-use laggard_live::{Snapshot, SqlStatus, next_value, sentences::Refusal};
 use laggard_preset::settings::network::LATENCY;
 use laggard_sim::{
     NodeId,
@@ -13,8 +12,8 @@ use laggard_sim::{
     protocol::{primary::MemberRole, sql::SqlRole},
     scenario::DatabaseSystem,
 };
-
 use laggard_support::text::{capitalize, join};
+use laggard_view::{Snapshot, SqlStatus, next_value, sentences::Refusal};
 
 use super::{Selection, refusal};
 use crate::tui::keys::{self, Action};

@@ -2,18 +2,19 @@
 
 use std::fmt::Display;
 
-use laggard_live::{LaboratoryRequest, sentences::Refusal};
 use laggard_run::CommandSource;
+use laggard_session::SessionRequest;
 use laggard_sim::action::Command;
 use laggard_term::guard::MouseCapture;
+use laggard_view::sentences::Refusal;
 
 use crate::tui::keys::{self, Action};
 
 /// Something that the event loop must do for an action.
 #[derive(Debug)]
 pub enum Effect {
-    /// Sends a request to the laboratory.
-    Request(LaboratoryRequest),
+    /// Sends a request to the session.
+    Request(SessionRequest),
     /// Opens a built-in preset or a file.
     OpenPreset(String),
     /// Copies a text to the clipboard; `what` names it in the confirmation.
@@ -51,7 +52,7 @@ pub(crate) type ActionResult = Result<Vec<Effect>, Refusal>;
 /// Returns the effect that executes `commands`. The run's log records the key of `action` as their
 /// source.
 pub(crate) fn request_from_key(action: Action, commands: Vec<Command>) -> Vec<Effect> {
-    let request = LaboratoryRequest::Execute(commands, key_source(action));
+    let request = SessionRequest::Execute(commands, key_source(action));
     vec![Effect::Request(request)]
 }
 

@@ -20,26 +20,26 @@ pub(crate) enum Exercise {
 
 /// A homework on the screen.
 #[derive(Debug, Clone)]
-pub(crate) struct Assignment {
-    pub(crate) homework: Homework,
+pub struct Assignment {
+    pub homework: Homework,
     /// One of the lessons that the homework covers, for [`Exercise::as_lesson`].
-    pub(crate) lesson: Option<Arc<Lesson>>,
+    pub lesson: Option<Arc<Lesson>>,
     /// The name of the file to hand in.
-    pub(crate) file: String,
+    pub file: String,
     /// The file that is written after every answer. The web page would download the file to hand in
     /// each time, so it has a hidden file, which the browser stores.
-    pub(crate) working_file: PathBuf,
+    pub working_file: PathBuf,
     /// The answers as the working file had them when it was last read or written.
-    pub(crate) saved: Option<Vec<Option<usize>>>,
+    pub saved: Option<Vec<Option<usize>>>,
     /// The answers that the student is known to hold in a file. A hidden file does not count.
-    pub(crate) delivered: Vec<Option<usize>>,
+    pub delivered: Vec<Option<usize>>,
     /// The index of the question on the screen.
-    pub(crate) current: usize,
+    pub current: usize,
 }
 
 impl Assignment {
     /// Returns a homework without answers, whose working file is the file to hand in.
-    pub(crate) fn new(homework: Homework, file: &str) -> Self {
+    pub fn new(homework: Homework, file: &str) -> Self {
         Self {
             delivered: homework.answers.clone(),
             homework,
@@ -117,7 +117,7 @@ impl Assignment {
     }
 
     /// Returns the index of the first question without an answer, or else 0.
-    pub(crate) fn first_open(&self) -> usize {
+    pub fn first_open(&self) -> usize {
         self.homework
             .answers
             .iter()

@@ -2,7 +2,7 @@
 //! opens.
 
 use laggard_explain::{Explanation, fixes::FixReport};
-use laggard_live::KeyAtReplica;
+use laggard_view::KeyAtReplica;
 
 #[derive(Debug, Default)]
 pub(crate) struct ExplanationState {

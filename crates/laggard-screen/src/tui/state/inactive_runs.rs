@@ -17,7 +17,7 @@ pub(crate) struct InactiveRuns {
 
 #[derive(Debug)]
 pub(crate) struct InactiveRun {
-    /// Identifies the run. It expires when the laboratory forgets the run.
+    /// Identifies the run. It expires when the session forgets the run.
     pub(crate) scenario: Weak<Scenario>,
     pub(crate) preset: Option<String>,
     /// The results of the votes on its questions.

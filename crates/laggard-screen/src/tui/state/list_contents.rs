@@ -1,11 +1,11 @@
 //! The entries of the simple lists: the branches, and what help, the palette and the presets list
 //! before the user types.
 
-use laggard_live::Snapshot;
 use laggard_run::Branch;
 use laggard_sim::SharedSort;
 use laggard_support::text::pluralize;
 use laggard_term::{guard::MouseCapture, theme::ThemeKind};
+use laggard_view::Snapshot;
 use strum::VariantArray;
 
 use super::{

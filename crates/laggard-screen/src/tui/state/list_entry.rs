@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use laggard_live::{CompareWith, sentences::Refusal};
-use laggard_preset::settings::{Restart, Setting, SettingKind};
-use laggard_preset::terms::GlossaryTerm;
+use laggard_preset::{
+    settings::{Restart, Setting, SettingKind},
+    terms::GlossaryTerm,
+};
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{
     ClientId, KeyId, MessageId, NodeId, RunPosition, SimDuration,
@@ -15,6 +16,7 @@ use laggard_sim::{
 };
 use laggard_support::distinct;
 use laggard_term::{guard::MouseCapture, theme::ThemeKind};
+use laggard_view::{CompareWith, sentences::Refusal};
 
 use super::{CommandPlan, Motion, PickedLink, SettingRow, Toggle};
 use crate::tui::{

@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use laggard_live::Snapshot;
 use laggard_preset::settings::new_replica_name;
 use laggard_sim::{
     NodeId,
     action::{Command, MemberChange, Membership, NewReplica},
 };
+use laggard_view::Snapshot;
 
 use super::{CommandPlan, Selection};
 use crate::tui::keys::Action;

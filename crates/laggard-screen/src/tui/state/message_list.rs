@@ -2,13 +2,13 @@
 //! takes no time, so the list offers to lose the next one instead.
 
 use laggard_explain::sentences::{next_message_text, short_name};
-use laggard_live::Snapshot;
 use laggard_sim::{
     BlockedBy, ClientId, MessageId, MessageView, SharedSort, SimDuration,
     action::{Command, MessageFault},
     net::ClientMessage,
 };
 use laggard_support::text::{clip, join};
+use laggard_view::Snapshot;
 
 use super::{
     CommandPlan, FilterList, ListChoice, ListEntry, cache_messages::cache_message_entries,

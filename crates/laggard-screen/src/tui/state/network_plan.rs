@@ -1,12 +1,12 @@
 //! Turns edits of the network into commands: the sides of a partition, and single links.
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_sim::{
     LinkCut, NodeId, SimDuration,
     action::{Command, HealTarget},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
+use laggard_view::{Snapshot, sentences::Refusal};
 
 use super::{CommandPlan, PickedLink, command_plan::check_several_replicas, refusal};
 use crate::tui::settings::TurnDirection;
@@ -19,9 +19,9 @@ const MAX_LATENCY: SimDuration = SimDuration::secs(128);
 /// The replicas on each side of the walls, which are the partitions that divide the cluster rather
 /// than cut a single link. No side is empty.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Sides(Vec<Vec<NodeId>>);
+pub(crate) struct PlannedSides(Vec<Vec<NodeId>>);
 
-impl Sides {
+impl PlannedSides {
     pub(crate) fn of(snapshot: &Snapshot) -> Self {
         let mut sides = snapshot.sides();
         sides.sort();
@@ -102,14 +102,14 @@ impl Sides {
 }
 
 impl CommandPlan {
-    /// Plans `p` on a replica. See [`Sides::with_side_changed`].
+    /// Plans `p` on a replica. See [`PlannedSides::with_side_changed`].
     pub(crate) fn change_side(
         node: NodeId,
         is_repeated: bool,
         snapshot: &Snapshot,
     ) -> Result<Self, Refusal> {
         check_several_replicas(snapshot)?;
-        let sides = Sides::of(snapshot);
+        let sides = PlannedSides::of(snapshot);
         // An attempt at a goal counts commands, and a move across a wall takes two.
         if snapshot.session.goal_attempt.is_some() && sides.side_of(node).len() > 1 {
             let isolate = Command::partition(PartitionShape::Isolate(node));
@@ -133,7 +133,7 @@ impl CommandPlan {
             Some(zone) if !inside.is_empty() => zone,
             _ => return Err(refusal("the selected replica is in no zone")),
         };
-        let sides = Sides::of(snapshot);
+        let sides = PlannedSides::of(snapshot);
         if sides.side_of(inside[0]) == inside {
             return Err(refusal(format!("the zone {zone} is already cut off")));
         }
@@ -145,12 +145,12 @@ impl CommandPlan {
 
     /// Plans to replace all walls by one that makes `sides`. Cuts of single links stay.
     pub(crate) fn sides(
-        sides: &Sides,
+        sides: &PlannedSides,
         selected: NodeId,
         snapshot: &Snapshot,
     ) -> Result<Self, Refusal> {
         // A move leaves the sides as they are if the cluster has only one replica.
-        if *sides == Sides::of(snapshot) {
+        if *sides == PlannedSides::of(snapshot) {
             return Err(Refusal::SingleReplica);
         }
         let heals = snapshot.view.walls().map(|wall| HealTarget::One(wall.id));
@@ -179,7 +179,7 @@ impl CommandPlan {
 
     /// Plans to give each group of replicas a side of its own.
     pub(crate) fn new_sides(groups: &[Vec<NodeId>], snapshot: &Snapshot) -> Result<Self, Refusal> {
-        let before = Sides::of(snapshot);
+        let before = PlannedSides::of(snapshot);
         let sides = (groups.iter()).fold(before.clone(), |sides, group| sides.with_new_side(group));
         if sides == before {
             return Err(refusal("the replicas already have these sides"));
@@ -216,7 +216,7 @@ impl CommandPlan {
         snapshot: &Snapshot,
     ) -> Result<Self, Refusal> {
         let mut plans = Vec::new();
-        let mut sides = Sides::of(snapshot);
+        let mut sides = PlannedSides::of(snapshot);
         for &link in links {
             if snapshot
                 .view

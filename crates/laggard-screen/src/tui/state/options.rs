@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use laggard_live::ServerInfo;
+use laggard_session::ServerInfo;
 use laggard_sim::scenario::Scenario;
 use laggard_term::{event_loop::FRAME_INTERVAL, guard::MouseCapture};
 use strum::{IntoStaticStr, VariantArray};

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use laggard_live::Snapshot;
+use laggard_view::Snapshot;
 
 /// The wall time for which the picture shows one instant.
 const HOLD: Duration = Duration::from_millis(500);

@@ -1,7 +1,7 @@
 //! The pictures of the lessons, which the user can also choose for any run that suits them.
 
-use laggard_live::Snapshot;
 use laggard_sim::{action::WritePropagation, scenario::Drawing};
+use laggard_view::Snapshot;
 
 use super::list_entry::{ListChoice, ListEntry};
 

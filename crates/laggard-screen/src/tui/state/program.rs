@@ -1,14 +1,14 @@
 //! What the screen remembers about a user's program, and the actions that do not apply to one.
 
-use laggard_live::Snapshot;
 use laggard_sim::{NodeId, protocol::program::NotForPrograms};
+use laggard_view::Snapshot;
 
 use crate::tui::keys::Action;
 
 /// The state of the user's program, as the screen last saw it.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct ProgramState {
-    /// True while the laboratory does not answer, because it waits for the program.
+    /// True while the session does not answer, because it waits for the program.
     pub(crate) is_awaited: bool,
     /// The replica at which the program or its stage has failed.
     pub(crate) failed_at: Option<NodeId>,

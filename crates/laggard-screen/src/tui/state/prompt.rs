@@ -1,8 +1,8 @@
 //! A prompt: the line that the user types, with editing and completion.
 
-use laggard_live::Snapshot;
 use laggard_preset::settings::Setting;
 use laggard_support::text::is_unsafe_to_show;
+use laggard_view::Snapshot;
 use tui_input::{Input, InputRequest};
 
 use crate::tui::keys::Action;

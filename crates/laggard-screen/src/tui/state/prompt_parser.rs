@@ -10,7 +10,6 @@
 
 use std::sync::Arc;
 
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_preset::settings::{ValueError, requests::parse_level};
 use laggard_sim::{
     ClientId, KeyId, NodeId, WriteId,
@@ -22,6 +21,7 @@ use laggard_sim::{
     protocol::ReplicaRole,
     units,
 };
+use laggard_view::{Snapshot, sentences::Refusal};
 use thiserror::Error;
 
 use super::{

@@ -3,13 +3,10 @@
 
 use std::{array, mem, sync::Arc};
 
-use laggard_live::{
-    Snapshot,
-    class::participants::{AnswerState, ClassQuestion, ClassState, Classroom},
-    sentences::Refusal,
-};
+use laggard_session::class::participants::{ClassQuestion, ClassState, Classroom};
 use laggard_sim::{SharedSort, scenario::PredictionChoice};
 use laggard_support::text::pluralize;
+use laggard_view::{AnswerState, Snapshot, sentences::Refusal};
 use serde::{Deserialize, Serialize};
 
 use crate::tui::keys::{self, Action, ActionGroup};

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use laggard_explain::sentences::list_text;
-use laggard_live::Snapshot;
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, Command, KeyOperation},
 };
+use laggard_view::Snapshot;
 use laggard_widgets::cluster::ActingClient;
 
 use super::acting::{Requester, clients_after};
@@ -75,7 +75,7 @@ impl PickedLink {
 #[derive(Debug, Clone, Copy)]
 struct ChosenKey {
     key: KeyId,
-    /// [`FocusView::changes`](laggard_live::FocusView::changes) at the moment of the choice. The
+    /// [`FocusView::changes`](laggard_view::FocusView::changes) at the moment of the choice. The
     /// choice ends when the script changes the focus.
     focus_changes: u64,
 }

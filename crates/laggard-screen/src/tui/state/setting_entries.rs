@@ -6,7 +6,6 @@
 
 use std::sync::Arc;
 
-use laggard_live::Snapshot;
 use laggard_preset::settings::{
     Choice, Setting, SettingKind, TABLE,
     client::{FALLBACK, HOME, MECHANISM},
@@ -14,6 +13,7 @@ use laggard_preset::settings::{
     requests::WRITE_LEVEL,
 };
 use laggard_support::text::capitalize;
+use laggard_view::Snapshot;
 
 use super::{CommandPlan, ListChoice, ListEntry, SettingRow, Ui, settings_state::client_context};
 use crate::tui::{keys::Action, vocabulary::VOCABULARY, word_search::SearchWords};

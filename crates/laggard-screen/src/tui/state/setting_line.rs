@@ -4,13 +4,14 @@
 
 use std::sync::Arc;
 
-use laggard_live::{Snapshot, sentences::Refusal};
-use laggard_preset::problem::quoted;
-use laggard_preset::settings::{
-    Change, Context, Restart, Setting,
-    cluster::REPLICAS,
-    network::LATENCY,
-    requests::{COPIES, READ_LEVEL, WRITE_LEVEL},
+use laggard_preset::{
+    problem::quoted,
+    settings::{
+        Change, Context, Restart, Setting,
+        cluster::REPLICAS,
+        network::LATENCY,
+        requests::{COPIES, READ_LEVEL, WRITE_LEVEL},
+    },
 };
 use laggard_sim::{
     Simulation,
@@ -18,6 +19,7 @@ use laggard_sim::{
     net::LinkSelector,
 };
 use laggard_support::{distinct, text::join};
+use laggard_view::{Snapshot, sentences::Refusal};
 
 use super::{
     ListChoice, ListEntry, PickedLink, Ui, client_context, key_source, refusal,

@@ -5,7 +5,6 @@ use std::{
     sync::{Arc, Weak},
 };
 
-use laggard_live::Snapshot;
 use laggard_preset::settings::{
     Change, Context, MissingSetting, Restart, Section, Setting, TABLE,
     client::{HOME, ROUTING},
@@ -14,6 +13,7 @@ use laggard_preset::settings::{
 };
 use laggard_sim::{ClientId, SimDuration, action::Command, scenario::Scenario};
 use laggard_term::theme::ThemeKind;
+use laggard_view::Snapshot;
 use laggard_widgets::{members::staying_replicas, scale::format_per_mille};
 use strum::VariantArray;
 

@@ -5,11 +5,11 @@ use std::{
     time::Duration,
 };
 
-use laggard_live::{
+use laggard_sim::{RunPosition, SimDuration, action::Command};
+use laggard_view::{
     Notification, PlayheadCount, Snapshot, StatusMessage,
     sentences::{Headline, Refusal},
 };
-use laggard_sim::{RunPosition, SimDuration, action::Command};
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum StatusLine {
@@ -19,7 +19,7 @@ pub(crate) enum StatusLine {
     Executed(String),
     /// The reason why the last operation did not come from the chosen client.
     StandIn(String),
-    /// A message of the laboratory that is no error.
+    /// A message of the session that is no error.
     Reported(StatusMessage),
     /// A term from the search, with its meaning. It stays until the next key.
     Definition(Headline),
@@ -27,7 +27,7 @@ pub(crate) enum StatusLine {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct StatusArea {
+pub struct StatusArea {
     pub(crate) line: Option<StatusLine>,
     /// What went wrong outside the simulation, in the order in which the user closes it.
     pub(crate) warnings: Vec<String>,
@@ -56,7 +56,7 @@ const STAND_IN_TIME: Duration = Duration::from_secs(3);
 #[derive(Debug)]
 struct PendingStatus {
     line: StatusLine,
-    /// [`PlayheadView::commands`](laggard_live::PlayheadView::commands) before the command was
+    /// [`PlayheadView::commands`](laggard_view::PlayheadView::commands) before the command was
     /// sent.
     commands: PlayheadCount<usize>,
 }
@@ -101,7 +101,7 @@ impl StatusArea {
             && snapshot.captions().caption_step() <= latest.position.step + 1
     }
 
-    pub(crate) fn show(&mut self, text: impl Into<String>) {
+    pub fn show(&mut self, text: impl Into<String>) {
         self.line = Some(StatusLine::Done(text.into()));
         self.confirms_save = false;
         self.shown_at = None;

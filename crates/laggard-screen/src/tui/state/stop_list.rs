@@ -1,8 +1,9 @@
 //! The list of conditions at which the clock can stop.
 
-use laggard_live::{LaboratoryRequest, Snapshot};
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
+use laggard_session::SessionRequest;
 use laggard_sim::action::Condition;
+use laggard_view::Snapshot;
 
 use super::{
     ListChoice, ListEntry, Selection,
@@ -15,12 +16,12 @@ fn entry(condition: StopCondition, label: &str, text: impl Into<String>) -> List
 
 /// Returns the request that runs until `condition` holds. With `None`, anomalies no longer stop the
 /// clock.
-pub(crate) fn stop_request(condition: Option<StopCondition>) -> LaboratoryRequest {
+pub(crate) fn stop_request(condition: Option<StopCondition>) -> SessionRequest {
     match condition {
-        Some(State(state)) => LaboratoryRequest::RunThrough(state),
-        Some(Event(event)) => LaboratoryRequest::RunTo(event),
-        Some(Anomaly(kind)) => LaboratoryRequest::SetBreakpoint(kind),
-        None => LaboratoryRequest::ClearBreakpoint,
+        Some(State(state)) => SessionRequest::RunThrough(state),
+        Some(Event(event)) => SessionRequest::RunTo(event),
+        Some(Anomaly(kind)) => SessionRequest::SetBreakpoint(kind),
+        None => SessionRequest::ClearBreakpoint,
     }
 }
 

@@ -3,8 +3,8 @@
 
 use std::sync::{Arc, LazyLock};
 
-use laggard_live::Snapshot;
 use laggard_preset::terms::{GlossaryTerm, TERMS};
+use laggard_view::Snapshot;
 
 use super::{
     ListChoice, ListEntry, SettingRow, Ui,

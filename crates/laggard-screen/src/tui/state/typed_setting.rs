@@ -1,7 +1,6 @@
 //! Reads a search such as `copies 2`, `w=2` or `network.loss=5%` as a setting and its value. The
 //! table of settings supplies the names and the values.
 
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_preset::{
     ChangeError, WithChanges as _,
     settings::{
@@ -17,6 +16,7 @@ use laggard_sim::{
     action::{Command, SettingChange},
     units::normalized,
 };
+use laggard_view::{Snapshot, sentences::Refusal};
 
 use super::{
     CommandPlan, ListChoice, ListEntry, RowChange, SettingRow, TARGETS, Ui, refusal,

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use laggard_live::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     KeyId, SharedSort,
@@ -12,6 +11,7 @@ use laggard_sim::{
 };
 use laggard_support::distinct;
 use laggard_term::theme::ValueColours;
+use laggard_view::Snapshot;
 use laggard_widgets::{absence::absence_word, drawings::latest_operations};
 
 /// The number of recent writes of a key whose values keep their colours if they can.

@@ -1,10 +1,10 @@
 //! The list that shows the verdicts, the anomalies so far, and the kinds of anomaly at which the
 //! clock can stop.
 
-use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_run::check::{GuaranteeTally, PropertyVerdict, Verdict};
 use laggard_support::text::join;
 use laggard_term::theme::Glyphs;
+use laggard_view::{Snapshot, sentences::Refusal};
 
 use super::{ListChoice, ListEntry, anomaly_stop_entries};
 

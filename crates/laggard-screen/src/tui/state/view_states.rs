@@ -1,7 +1,7 @@
 //! The state of each view and page.
 
 use laggard_widgets::{
-    diagram::Timeline,
+    diagram::TimelineState,
     events::TableState,
     ribbons::{RibbonsLayout, TimeRowLayout},
 };
@@ -15,7 +15,7 @@ pub(crate) struct ViewStates {
 
 #[derive(Debug, Default)]
 pub(crate) struct TimelineViewState {
-    pub(crate) diagram: Timeline,
+    pub(crate) diagram: TimelineState,
     /// The axis of the last click, along which a drag moves the playhead.
     pub(crate) dragged: Option<DraggedAxis>,
 }

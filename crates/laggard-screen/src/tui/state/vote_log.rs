@@ -2,7 +2,7 @@
 
 use std::{mem, sync::Arc};
 
-use laggard_live::class::participants::{ClassState, RoundId, RoundResult};
+use laggard_session::class::participants::{ClassState, RoundId, RoundResult};
 use laggard_sim::scenario::PredictionChoice;
 use laggard_support::text::csv_row;
 use serde::{Deserialize, Serialize};
@@ -157,7 +157,7 @@ impl VoteLog {
 
 #[cfg(test)]
 mod tests {
-    use laggard_live::class::participants::{Classroom, QuestionPlace};
+    use laggard_session::class::participants::{Classroom, QuestionPlace};
     use laggard_testkit::scenario;
 
     use super::*;

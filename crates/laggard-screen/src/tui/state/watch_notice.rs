@@ -1,7 +1,7 @@
 //! What the screen says about the last save of a watched preset.
 
-use laggard_live::{ReloadReport, sentences::ReloadProblem};
 use laggard_preset::ReportLine;
+use laggard_view::{ReloadReport, sentences::ReloadProblem};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum WatchNotice {

@@ -1,17 +1,17 @@
 //! The caption keeps its promises: an advised key does what it says, and the repair that it announces
 //! is the one that acts.
 
-use laggard_live::{RepairMechanism, Snapshot};
 use laggard_run::Timeline;
 use laggard_sim::{
     EventKind, NodeId, SimDuration,
     action::{AntiEntropySchedule, Command, KeyOperation},
 };
 use laggard_testkit::UnlessHalted as _;
+use laggard_view::{RepairMechanism, Snapshot};
 
 use super::{
     driver::Driver,
-    walk::{Law, Moment, Verdict, advised_inputs, require},
+    walk::{Law, LawResult, Moment, advised_inputs, require},
 };
 use crate::tui::{
     frame::coach::{Advice, Purpose},
@@ -59,7 +59,7 @@ impl Moment {
         is_followed.then_some(advice)
     }
 
-    fn keeps_the_promise(&self) -> Verdict {
+    fn keeps_the_promise(&self) -> LawResult {
         let advice = self.followed_advice().ok_or("no advice")?;
         let [before, after] = [&self.before().newest, &self.newest];
         let text = advice.text(before);
@@ -100,7 +100,7 @@ impl Moment {
     }
 }
 
-fn announces_the_first_repair(snapshot: &Snapshot) -> Verdict {
+fn announces_the_first_repair(snapshot: &Snapshot) -> LawResult {
     let announced = snapshot.coming_repair().ok_or("no repair")?;
     let mut run = snapshot.run().copy(None);
     let start = run.position();

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     NodeId, SimDuration,
@@ -10,6 +9,7 @@ use laggard_sim::{
     net::PartitionShape,
 };
 use laggard_testkit::{UnlessHalted as _, built_in};
+use laggard_view::{Snapshot, paused_snapshot};
 
 use super::driver::{Driver, favourite_colour};
 

@@ -3,16 +3,16 @@
 
 use std::sync::Arc;
 
-use laggard_live::{
+use laggard_sim::{EventKind, OperationId, data::Value};
+use laggard_term::platform::events::KeyCode;
+use laggard_testkit::sample;
+use laggard_view::{
     Highlight,
     diagram::{
         Actor, Content, Presence, Row, Sign, State,
         brief::{Line, Word},
     },
 };
-use laggard_sim::{EventKind, OperationId, data::Value};
-use laggard_term::platform::events::KeyCode;
-use laggard_testkit::sample;
 use laggard_widgets::diagram::{BriefLayout, Form};
 use ratatui::layout::{Position, Rect};
 
@@ -21,7 +21,7 @@ use super::{
     diagram_laws::{
         TIPS, diagram, has_diagram, layout, sent_messages, shows_present, stays_on_its_side, texts,
     },
-    walk::{Input, Law, Moment, Start, Verdict, Walker, require},
+    walk::{Input, Law, LawResult, Moment, Start, Walker, require},
 };
 use crate::{
     presets::builtin_presets,
@@ -108,7 +108,7 @@ fn state_at(moment: &Moment, y: u16) -> Arc<State> {
         .unwrap_or_default()
 }
 
-fn keeps_what_is_pinned(moment: &Moment) -> Verdict {
+fn keeps_what_is_pinned(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     let diagram = diagram(moment);
     let act = brief(moment).brief.present_act.clone();
@@ -213,7 +213,7 @@ fn trace_back(
     }
 }
 
-fn tips_lead_to_senders(moment: &Moment) -> Verdict {
+fn tips_lead_to_senders(moment: &Moment) -> LawResult {
     let layout = layout(moment);
     let area = brief(moment).lifelines;
     let is_text = |at| texts(layout).any(|(area, _)| area.contains(at));
@@ -263,7 +263,7 @@ fn tips_lead_to_senders(moment: &Moment) -> Verdict {
     Ok(())
 }
 
-fn senders_could_send(moment: &Moment) -> Verdict {
+fn senders_could_send(moment: &Moment) -> LawResult {
     let layout = layout(moment);
     for drawn in &layout.arrows {
         let arrow = &layout.diagram.arrows[drawn.index];
@@ -284,7 +284,7 @@ fn senders_could_send(moment: &Moment) -> Verdict {
     Ok(())
 }
 
-fn has_true_colours(moment: &Moment) -> Verdict {
+fn has_true_colours(moment: &Moment) -> LawResult {
     let layout = layout(moment);
     let rows = &layout.diagram.rows;
     let all = &brief(moment).brief.lines;
@@ -344,7 +344,7 @@ fn has_true_colours(moment: &Moment) -> Verdict {
     Ok(())
 }
 
-fn counts_everything(moment: &Moment) -> Verdict {
+fn counts_everything(moment: &Moment) -> LawResult {
     let layout = layout(moment);
     let BriefLayout {
         brief,
@@ -358,7 +358,7 @@ fn counts_everything(moment: &Moment) -> Verdict {
         .diagram(layout.diagram.selection)
         .other_requests;
     let requests = tallies
-        .map(laggard_live::diagram::brief::Tally::requests)
+        .map(laggard_view::diagram::brief::Tally::requests)
         .sum::<u64>()
         + others;
     let facts = moment.newest.run().fact_log().facts();
@@ -381,7 +381,7 @@ fn counts_everything(moment: &Moment) -> Verdict {
     })
 }
 
-fn cuts_no_word(moment: &Moment) -> Verdict {
+fn cuts_no_word(moment: &Moment) -> LawResult {
     let lifelines = brief(moment).lifelines;
     let mut areas: Vec<Rect> = Vec::new();
     for (area, text) in texts(layout(moment)) {

@@ -1,9 +1,9 @@
 //! The cache on the screen: its card, its numbered steps, its captions and its settings.
 
-use laggard_live::{Snapshot, TraceSide};
 use laggard_preset::settings::cache;
 use laggard_sim::{cache::CacheStrategy, scenario::Scenario};
 use laggard_testkit::scenario;
+use laggard_view::{Snapshot, TraceSide};
 
 use super::{
     course::go_on,

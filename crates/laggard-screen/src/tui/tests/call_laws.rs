@@ -7,6 +7,7 @@ use laggard_explain::{
     diagnosis::DiagnosisSubject,
     stage,
 };
+use laggard_report::why_text;
 use laggard_run::Timeline;
 use laggard_sim::{
     EventKind, NodeId, RunPosition, SimTime, WriteId,
@@ -26,7 +27,7 @@ use super::{
     driver::Driver,
     stage_laws::{ended, go_to_ending, keep_latest},
 };
-use crate::{cli::why_text, tui::state::View};
+use crate::tui::state::View;
 
 const STALE_READ: &str = "title: Mine
 script: [{write: {at: a, key: x, value: 1}}, {read: {at: b, key: x}, after: 1ms}]";

@@ -5,15 +5,15 @@ mod judge;
 
 use std::collections::BTreeSet;
 
-use laggard_live::Snapshot;
 use laggard_testkit::{expect_at_least, sample, scenario};
+use laggard_view::Snapshot;
 use unicode_width::UnicodeWidthStr;
 
 use self::judge::is_true;
 use super::{
     cache::{SEVERAL, servers},
     driver::{Driver, favourite_colour},
-    walk::{Extra, Law, Moment, SYSTEMS, Start, Verdict, assert_laws_hold, improvised, require},
+    walk::{Extra, Law, LawResult, Moment, SYSTEMS, Start, assert_laws_hold, improvised, require},
 };
 use crate::{
     presets::builtin_presets,
@@ -253,7 +253,7 @@ fn a_click_on_a_key_of_the_key_line_presses_it() {
     assert_eq!(driver.ui.frame.action_at(at), Some(Action::Write));
 }
 
-fn fits_two_rows(snapshot: &Snapshot) -> Verdict {
+fn fits_two_rows(snapshot: &Snapshot) -> LawResult {
     let caption = snapshot.caption();
     [caption.lead, caption.rest]
         .into_iter()
@@ -283,7 +283,7 @@ fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
             if script.next == script.steps {
                 break;
             }
-            driver.request(laggard_live::LaboratoryRequest::NextStep);
+            driver.request(laggard_session::SessionRequest::NextStep);
             driver.wait(500);
             let context = format!("{name} at step {}, press {press}", script.next);
             kinds.insert(check(&driver, &context));

@@ -11,7 +11,7 @@ use ratatui::{buffer::Cell, layout::Rect, style::Color};
 use super::{
     driver::Driver,
     traffic::MORE_TRAFFIC,
-    walk::{Extra, Input, Law, Moment, Verdict, improvised, require, value_word},
+    walk::{Extra, Input, Law, LawResult, Moment, improvised, require, value_word},
 };
 use crate::tui::keys::KeyChord;
 
@@ -96,7 +96,7 @@ impl Moment {
     }
 
     /// Only a word that names a colour takes that colour from another value.
-    fn keeps_the_colours(&self) -> Verdict {
+    fn keeps_the_colours(&self) -> LawResult {
         let before = self.before();
         let fills = self.fills();
         // A JSON object that holds such a word counts too.
@@ -138,7 +138,7 @@ impl Moment {
         self.newest.operations.operation(logged.op)
     }
 
-    fn has_marked_the_client_that_acts(&self) -> Verdict {
+    fn has_marked_the_client_that_acts(&self) -> LawResult {
         let own = self.operation_of_one_key().ok_or("no operation")?;
         let name = self.newest.client_name(own.client);
         let before = self.before();

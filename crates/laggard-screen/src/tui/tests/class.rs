@@ -1,10 +1,10 @@
 //! What a class that takes part by phone sees and does on the screen.
 
-use std::{env, fs, path::Path, sync::Arc};
+use std::{env, fs, sync::Arc};
 
-use laggard_live::{
+use laggard_session::{
     AccessCodes, ClockMode, ServerInfo,
-    class::participants::{AnswerState, ClassQuestion, ParticipantStatus},
+    class::participants::{ClassQuestion, ParticipantStatus},
 };
 use laggard_sim::{
     ClientId, KeyId, NodeId,
@@ -16,6 +16,7 @@ use laggard_term::{
     theme::{ASCII, ColourDepth, ThemeKind, UNICODE},
 };
 use laggard_testkit::{runs, sample};
+use laggard_view::AnswerState;
 use rand::seq::IndexedRandom as _;
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -337,7 +338,7 @@ fn a_camera_reads_the_address_in_every_theme_and_the_next_one_after_a_key() {
 
 #[test]
 fn the_picture_of_the_gallery_is_what_the_program_draws() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/pictures/join.svg");
+    let path = laggard_testkit::repository().join("docs/pictures/join.svg");
     let title = "How a class joins: a QR code, the address in large letters, and who is there";
     let drawn = svg(&joined().buffer(80, 24), ThemeKind::Dark, title);
     if env::var_os("UPDATE_DOCS").is_some() {

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use laggard_live::{JournalFolder, LaboratoryRequest};
 use laggard_practice::letter;
+use laggard_session::{JournalFolder, SessionRequest};
 use laggard_testkit::{TestRng, built_in, expect_at_least, rng, runs};
 use rand::{RngExt as _, seq::IndexedRandom as _};
 use tempfile::TempDir;
@@ -126,7 +126,7 @@ impl Class {
             self.kill_and_resume();
             // A resumed run is paused, so the teacher has to ask for the sentence again.
             if is_waiting {
-                self.driver.request(LaboratoryRequest::NextSentence);
+                self.driver.request(SessionRequest::NextSentence);
             }
         }
         self.driver.wait_for_script();

@@ -3,8 +3,8 @@
 
 use std::{sync::Arc, time::Duration};
 
-use laggard_live::{LaboratoryRequest, PauseKind, Snapshot, Speed, encode_session};
 use laggard_run::{CommandSource, LoggedCommand};
+use laggard_session::{SessionRequest, encode_session};
 use laggard_sim::{
     NodeId, SimDuration, SimTime,
     action::{Command, KeyOperation, MessageFault},
@@ -13,6 +13,7 @@ use laggard_sim::{
 };
 use laggard_term::platform::events::KeyCode;
 use laggard_testkit::{proptest_config, runs, scenario};
+use laggard_view::{PauseKind, Snapshot, Speed};
 use proptest::prelude::*;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 
@@ -214,9 +215,9 @@ fn the_second_of_two_writes_wins_while_paused_and_at_any_speed() {
     for keys in ["w2w3w", " w2w3w ", " w2w3w,w "] {
         for speed in [slowest, Speed::NORMAL, fastest] {
             let mut driver = played("");
-            driver.request(LaboratoryRequest::SetSpeed(speed));
+            driver.request(SessionRequest::SetSpeed(speed));
             driver.keys(keys);
-            driver.request(LaboratoryRequest::SeekTime(SimTime(4_000_000_000)));
+            driver.request(SessionRequest::SeekTime(SimTime(4_000_000_000)));
             assert_eq!(driver.values(), ["lilac"; 3], "{keys} at {speed}");
         }
     }
@@ -242,7 +243,7 @@ fn undo_and_a_saved_session_keep_the_times_of_writes_during_a_pause() {
     let text = encode_session(typed.run());
     let text = text.expect("a session");
     let session = scenario(&text);
-    driver.request(LaboratoryRequest::Load(Arc::new(session), typed.seed));
+    driver.request(SessionRequest::Load(Arc::new(session), typed.seed));
     let positions = |snapshot: &Snapshot| -> Vec<_> {
         snapshot
             .run()
@@ -453,7 +454,7 @@ proptest! {
         let messages = &driver.snapshot().view.messages;
         let id = messages.iter().find(|copy| copy.to == NodeId(1)).expect("a copy").id;
         let wait_a_minute = |driver: &mut Driver| {
-            driver.request(LaboratoryRequest::Play);
+            driver.request(SessionRequest::Play);
             driver.wait(60_000);
         };
 
@@ -519,7 +520,7 @@ fn the_caption_names_the_hold_after_a_typed_value_too() {
 
 #[test]
 fn the_help_and_the_book_give_the_same_rules() {
-    let book = include_str!("../../../docs/screen.md");
+    let book = include_str!("../../../../../docs/screen.md");
     let help = played("?").text(120, 36);
     for rule in CLOCK_RULES {
         assert!(book.contains(rule) && help.contains(rule), "{rule}");

@@ -1,9 +1,10 @@
 //! Comparing two runs side by side.
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{CompareWith, ComparisonKind, LaboratoryRequest, Snapshot};
+use laggard_session::SessionRequest;
 use laggard_sim::{SimDuration, SimTime, action::OperationKind, scenario::PresetChange};
 use laggard_testkit::{expect_at_least, for_draws, runs, scenario};
+use laggard_view::{CompareWith, ComparisonKind, Snapshot};
 use proptest::{collection::vec, sample::select};
 
 use super::driver::Driver;
@@ -159,7 +160,7 @@ fn converged_beside(change: &str) -> Driver {
     let scenario = scenario(preset);
     let mut driver = Driver::new(scenario);
     let other = CompareWith::Change(PresetChange::new(change, change));
-    driver.request(LaboratoryRequest::Comparison(Some(other)));
+    driver.request(SessionRequest::Comparison(Some(other)));
     driver.keys("w||| ");
     let snapshot = driver.snapshot();
     assert!(snapshot.focus.convergence.converged() && !has_other_converged(&snapshot));

@@ -5,7 +5,7 @@ use laggard_sim::{SimDuration, net::LatencyDistribution};
 use laggard_testkit::{rng, runs};
 use rand::seq::IndexedRandom as _;
 
-use super::walk::{Input, Law, Moment, Start, Verdict, Walker, parse, require};
+use super::walk::{Input, Law, LawResult, Moment, Start, Walker, parse, require};
 use crate::tui::keys::Action;
 
 pub(super) const LAWS: &[Law] = &[Law::when(
@@ -28,7 +28,7 @@ fn fixed_keys(moment: &Moment) -> Vec<(Action, u16)> {
     hints.map(|(area, action)| (*action, area.x)).collect()
 }
 
-fn keys_stay(moment: &Moment) -> Verdict {
+fn keys_stay(moment: &Moment) -> LawResult {
     let now = fixed_keys(moment);
     let earlier = moment
         .history()

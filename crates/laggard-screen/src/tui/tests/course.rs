@@ -1,8 +1,5 @@
 //! The lessons of the course, played by keys alone.
 
-use laggard_live::{
-    ClaimResult, GoalProgress, PlayheadCount, Snapshot, StatusMessage, sentences::Refusal,
-};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{
     ClientId, NodeId,
@@ -10,14 +7,21 @@ use laggard_sim::{
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction},
 };
 use laggard_testkit::{built_in, sample, scenario};
+use laggard_view::{
+    ClaimResult, GoalProgress, PlayheadCount, Snapshot, StatusMessage, sentences::Refusal,
+};
 
 use super::{driver::Driver, key_scenes::GOAL_KEYS, lesson_claims::unclaimed};
-use crate::tui::state::View;
 use crate::{
-    course::lessons,
-    course::parts::{CLOSING, Part},
+    course::{
+        lessons,
+        parts::{CLOSING, Part},
+    },
     presets::lesson_names,
-    tui::{keys::KeymapLayer, state::SummaryPage},
+    tui::{
+        keys::KeymapLayer,
+        state::{SummaryPage, View},
+    },
 };
 
 /// The maximum number of key presses in a lesson. A lesson with more would not fit into a class.

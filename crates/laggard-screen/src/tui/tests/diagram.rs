@@ -1,12 +1,10 @@
 //! The message diagram tells the usual stories, and its keys move through them.
 
-use laggard_live::{
-    LaboratoryRequest,
-    diagram::{Actor, Selection},
-};
+use laggard_session::SessionRequest;
 use laggard_sim::NodeId;
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use laggard_testkit::{built_in, sample, scenario};
+use laggard_view::diagram::{Actor, Selection};
 use laggard_widgets::diagram::DiagramLayout;
 
 use super::driver::Driver;
@@ -130,7 +128,7 @@ fn each_preset_fits_at_its_end_and_at_its_last_anomaly() {
             .positions()
             .collect();
         for position in sample(anomalies.into_iter().rev(), 8) {
-            driver.request(LaboratoryRequest::Seek(position));
+            driver.request(SessionRequest::Seek(position));
             driver.ui.view = View::Timeline;
             assert!(fits(&mut driver), "{}", driver.text(80, 24));
         }

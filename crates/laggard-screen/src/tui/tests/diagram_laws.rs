@@ -3,14 +3,14 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard_live::diagram::{Actor, Content, Diagram, Fate, Presence, Selection, Sign, State};
 use laggard_sim::{EventKind, Fact, data::CausalOrder};
 use laggard_testkit::scenario;
+use laggard_view::diagram::{Actor, Content, Diagram, Fate, Presence, Selection, Sign, State};
 use laggard_widgets::diagram::DiagramLayout;
 use ratatui::layout::{Position, Rect};
 use unicode_width::UnicodeWidthStr;
 
-use super::walk::{Law, Moment, Start, Verdict, assert_laws_hold, require};
+use super::walk::{Law, LawResult, Moment, Start, assert_laws_hold, require};
 
 pub(super) const LAWS: &[Law] = &[
     Law::when(
@@ -85,7 +85,7 @@ pub(super) fn sent_messages(moment: &Moment) -> u64 {
     messages.collect::<BTreeSet<_>>().len() as u64
 }
 
-fn counts_every_message(moment: &Moment) -> Verdict {
+fn counts_every_message(moment: &Moment) -> LawResult {
     let sent = sent_messages(moment);
     let diagram = diagram(moment);
     let arrows = diagram.arrows.iter();
@@ -116,7 +116,7 @@ pub(super) fn stays_on_its_side(
     tail: Position,
     cells: &[Position],
     state_at: impl Fn(u16) -> Option<Arc<State>>,
-) -> Verdict {
+) -> LawResult {
     let diagram = diagram(moment);
     for pair in layout(moment).lifelines.windows(2) {
         let [left, right] = [0, 1].map(|end| {
@@ -174,7 +174,7 @@ fn follow(moment: &Moment, tail: Position, step: i16, path: &mut Vec<Position>) 
     tips
 }
 
-fn lines_are_messages(moment: &Moment) -> Verdict {
+fn lines_are_messages(moment: &Moment) -> LawResult {
     let layout = layout(moment);
     // The signs of ASCII cannot tell a corner from a fork.
     if !moment.body_says("●") {
@@ -268,7 +268,7 @@ fn lines_are_messages(moment: &Moment) -> Verdict {
     Ok(())
 }
 
-fn has_true_colours(moment: &Moment) -> Verdict {
+fn has_true_colours(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     let diagram = diagram(moment);
     require(
@@ -306,7 +306,7 @@ fn has_true_colours(moment: &Moment) -> Verdict {
     Ok(())
 }
 
-fn explains_each_change(moment: &Moment) -> Verdict {
+fn explains_each_change(moment: &Moment) -> LawResult {
     let diagram = diagram(moment);
     for (index, row) in diagram
         .rows
@@ -359,7 +359,7 @@ fn explains_each_change(moment: &Moment) -> Verdict {
     Ok(())
 }
 
-fn covers_nothing(moment: &Moment) -> Verdict {
+fn covers_nothing(moment: &Moment) -> LawResult {
     let layout = layout(moment);
     let ends = layout
         .arrows
@@ -376,7 +376,7 @@ fn covers_nothing(moment: &Moment) -> Verdict {
     Ok(())
 }
 
-fn causes_agree_with_clocks(diagram: &Diagram) -> Verdict {
+fn causes_agree_with_clocks(diagram: &Diagram) -> LawResult {
     let events = diagram.clocked_events();
     for chosen in events.iter().rev().take(8) {
         let past = diagram.causal_past(chosen.row);

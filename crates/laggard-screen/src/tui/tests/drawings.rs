@@ -1,9 +1,9 @@
 //! The drawings that a script asks for with `show`, and the lessons that rest on them.
 
-use laggard_live::drawings::{Exchange, Merge};
 use laggard_sim::{data::CausalOrder, scenario::Drawing};
 use laggard_term::theme::{ASCII, ColourDepth, ThemeKind};
 use laggard_testkit::{for_draws, runs, sample, scenario};
+use laggard_view::drawings::{Exchange, Merge};
 use proptest::{collection::vec, sample::select};
 
 use super::{contrast::check_contrast, course::go_on, driver::Driver};

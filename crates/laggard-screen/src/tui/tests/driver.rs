@@ -1,13 +1,8 @@
-//! The test harness: the screen, the actor, and a clock that only the test moves.
+//! The ways in which tests open a [`Driver`], type into it and read its screen.
 
-use std::{sync::Arc, time::Duration};
-
-use laggard_live::{
-    ActorHandle, AutoPause, ClockState, JournalFolder, JournalWriter, LaboratoryOptions,
-    LaboratoryRequest, Snapshot, sentences::Refusal, spawn_with_journal,
-};
 use laggard_preset::WithChanges;
 use laggard_run::CommandSource;
+use laggard_session::{AutoPause, JournalFolder, SessionRequest};
 use laggard_sim::{
     KeyId, ReplicaView, RunPosition, SimDuration,
     action::{AntiEntropy, AntiEntropyMode, AntiEntropySchedule, Command, DigestKind},
@@ -16,37 +11,22 @@ use laggard_sim::{
     scenario::{OpeningView, Scenario},
 };
 use laggard_term::{
-    event_loop::UserInput,
-    platform::events::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind},
-    screen::Screen,
-    theme::{ColourDepth, Glyphs, Theme, ThemeKind, UNICODE},
+    platform::events::{KeyCode, KeyEvent, KeyModifiers},
+    theme::{ColourDepth, Glyphs, Theme, ThemeKind},
 };
+use laggard_view::{Snapshot, sentences::Refusal};
 use ratatui::{
     buffer::Buffer,
-    layout::{Rect, Size},
     style::{Color, Modifier, Style},
 };
 
-use super::walk::event_of;
+pub(crate) use crate::tui::driver::{Driver, rows};
 use crate::tui::{
-    app::respond,
-    files::resume::SessionResumer,
+    driver::input::event_of,
     frame::draw::present,
     keys::{self, Action, KeymapLayer},
-    state::{Effect, SettingRow, StatusLine, Ui, Votes},
+    state::{SettingRow, StatusLine, Votes},
 };
-
-/// A screen and its actor, on a paused Tokio clock.
-pub(crate) struct Driver {
-    runtime: Box<tokio::runtime::Runtime>,
-    pub(crate) handle: ActorHandle,
-    pub(crate) ui: Ui,
-    pub(crate) screen: Screen,
-    /// The effects that only the event loop could carry out, such as quitting or opening a preset.
-    pub(crate) effects: Vec<Effect>,
-    /// If there is one, it records the state of the screen and resumes sessions, as in the event loop.
-    pub(crate) resumer: Option<SessionResumer>,
-}
 
 /// Returns a leaderless cluster in which every replica holds blue. A message takes 2 s, and
 /// anti-entropy runs every 3 s.
@@ -85,34 +65,6 @@ impl Driver {
     /// Returns a driver that keeps journals in `folder`. Dropping it is like killing the program.
     pub(crate) fn with_journals(scenario: Scenario, folder: &JournalFolder) -> Self {
         Self::with(scenario, AutoPause::Reads, Some(folder.clone()))
-    }
-
-    fn with(scenario: Scenario, auto_pause: AutoPause, folder: Option<JournalFolder>) -> Self {
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_time()
-            .start_paused(true)
-            .build()
-            .expect("a runtime");
-        let start = LaboratoryOptions {
-            seed: scenario.seed,
-            auto_pause,
-            clock: ClockState::Running,
-        };
-        let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
-        let journal = JournalWriter::new(folder, Arc::clone(&ui.class));
-        let (handle, _task) =
-            runtime.block_on(async { spawn_with_journal(Arc::new(scenario), start, journal) });
-        let screen = Screen::new(Size::new(80, 24));
-        let mut driver = Self {
-            runtime: Box::new(runtime),
-            handle,
-            ui,
-            screen,
-            effects: Vec::new(),
-            resumer: None,
-        };
-        driver.settle();
-        driver
     }
 
     /// Opens a built-in preset.
@@ -174,33 +126,6 @@ data: {{user123: blue}}
         Self::played(laggard_testkit::scenario(&preset), keys)
     }
 
-    pub(crate) fn snapshot(&self) -> Arc<Snapshot> {
-        Arc::new(self.ui.shown(&self.handle.snapshots.borrow()))
-    }
-
-    /// Lets the actor handle its pending requests. No time passes.
-    pub(crate) fn settle(&mut self) {
-        self.runtime.block_on(async {
-            for _ in 0..8 {
-                tokio::task::yield_now().await;
-            }
-        });
-        let snapshot = self.snapshot();
-        match &mut self.resumer {
-            Some(resumer) => resumer.on_snapshot(&mut self.ui, &snapshot, &self.handle),
-            None => self.ui.on_snapshot(&snapshot),
-        }
-        if let Some(request) = self.ui.explanation_request(&snapshot) {
-            self.obey(vec![Effect::Request(request)]);
-        }
-    }
-
-    pub(crate) fn wait(&mut self, millis: u64) {
-        self.runtime
-            .block_on(async { tokio::time::sleep(Duration::from_millis(millis)).await });
-        self.settle();
-    }
-
     /// Lets time pass while the script waits for it.
     pub(crate) fn wait_for_script(&mut self) {
         while self.snapshot().script.waits_for.is_some() && self.snapshot().clock.is_running() {
@@ -208,65 +133,18 @@ data: {{user123: blue}}
         }
     }
 
-    /// Asks for a snapshot of the present instant, as the event loop does for a frame between two events.
-    pub(crate) fn frame(&mut self) {
-        self.request(LaboratoryRequest::Frame);
-    }
-
     /// Goes to the start of the run, as a click at the left end of the row of time does.
     pub(crate) fn rewind(&mut self) {
         self.ui.status.clear();
-        self.request(LaboratoryRequest::Seek(RunPosition::default()));
-    }
-
-    pub(crate) fn request(&mut self, request: LaboratoryRequest) {
-        self.obey(vec![Effect::Request(request)]);
+        self.request(SessionRequest::Seek(RunPosition::default()));
     }
 
     /// Executes a command as if a program had sent it.
     pub(crate) fn execute(&mut self, command: Command) {
-        self.request(LaboratoryRequest::Execute(
+        self.request(SessionRequest::Execute(
             vec![command],
             CommandSource::Program,
         ));
-    }
-
-    pub(crate) fn mouse(&mut self, kind: MouseEventKind, column: u16, row: u16) {
-        let event = MouseEvent {
-            kind,
-            column,
-            row,
-            modifiers: KeyModifiers::NONE,
-        };
-        self.give(UserInput::Mouse(event));
-    }
-
-    fn give(&mut self, input: UserInput) {
-        let snapshot = self.snapshot();
-        let effects = respond(&mut self.ui, input, &snapshot);
-        self.obey(effects);
-    }
-
-    /// Sends requests to the actor, and collects all other effects in `self.effects`.
-    pub(crate) fn obey(&mut self, effects: Vec<Effect>) {
-        for effect in effects {
-            match effect {
-                Effect::Request(request) => {
-                    self.handle.requests.send(request).expect("the actor lives");
-                }
-                other => self.effects.push(other),
-            }
-        }
-        self.settle();
-    }
-
-    pub(crate) fn press(&mut self, key: KeyEvent) {
-        self.give(UserInput::Key(key));
-    }
-
-    /// Types `text` at once into the open prompt or list.
-    pub(crate) fn paste(&mut self, text: &str) {
-        self.give(UserInput::Paste(text.to_owned()));
     }
 
     /// Presses one key for each character. `⏎` is Enter, `⎋` is Esc, `⇥` is Tab, and `◄►▲▼` are the
@@ -377,7 +255,7 @@ data: {{user123: blue}}
     }
 
     /// Runs an action from the palette, as a user does: `:`, its name, Enter.
-    pub(crate) fn run(&mut self, name: &str) {
+    pub fn run(&mut self, name: &str) {
         assert!(keys::named(name).is_some(), "no action is called {name}");
         self.keys(&format!(":{name}⏎"));
     }
@@ -414,14 +292,6 @@ data: {{user123: blue}}
             Some(StatusLine::Refused(why)) => Some(why),
             _ => None,
         }
-    }
-
-    pub(crate) fn buffer(&mut self, width: u16, height: u16) -> Buffer {
-        let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
-        let snapshot = self.snapshot();
-        present(&mut self.ui, &snapshot, &mut buffer);
-        self.settle();
-        buffer
     }
 
     /// Returns the screen as text.
@@ -503,22 +373,6 @@ pub(crate) fn styled(buffer: &Buffer) -> String {
         letters.join("\n"),
         legend.join("\n")
     )
-}
-
-/// Returns the text of each row, without the cells that a wide character covers.
-pub(crate) fn rows(buffer: &Buffer) -> Vec<String> {
-    let row = |y| {
-        let mut text = String::new();
-        let mut x = 0;
-        while x < buffer.area.width {
-            let symbol = buffer[(x, y)].symbol();
-            text.push_str(symbol);
-            x += u16::try_from(unicode_width::UnicodeWidthStr::width(symbol).max(1))
-                .expect("a cell");
-        }
-        text.trim_end().to_owned()
-    };
-    (0..buffer.area.height).map(row).collect()
 }
 
 /// Returns the letter that stands for `style`, or `.` for the plain one. A new style is added to `styles`.

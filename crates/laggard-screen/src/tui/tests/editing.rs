@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use laggard_live::{Snapshot, encode_session};
+use laggard_session::encode_session;
 use laggard_sim::{LinkCut, NodeId, OperationOutcome, RunPosition, SimDuration, action::Command};
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use laggard_testkit::{proptest_config, runs, scenario};
-use proptest::prelude::*;
-use proptest::sample::select;
+use laggard_view::Snapshot;
+use proptest::{prelude::*, sample::select};
 use ratatui::layout::{Position, Rect};
 
 use super::driver::{Driver, values};
@@ -346,11 +346,11 @@ fn press_and_check(driver: &mut Driver, key: char) -> Result<(), TestCaseError> 
     if given.is_empty() || after.view.position.time != before.view.position.time {
         return Ok(());
     }
-    driver.request(laggard_live::LaboratoryRequest::Undo);
+    driver.request(laggard_session::SessionRequest::Undo);
     let undone = driver.snapshot();
     prop_assert_eq!(undone.run().log(), before.run().log());
     prop_assert_eq!(state(&undone), state(&before));
-    driver.request(laggard_live::LaboratoryRequest::Redo);
+    driver.request(laggard_session::SessionRequest::Redo);
     let redone = driver.snapshot();
     prop_assert_eq!(redone.run().log(), after.run().log());
     prop_assert_eq!(state(&redone), state(&after));
@@ -365,7 +365,7 @@ fn replayed(text: &str, end: RunPosition) -> Snapshot {
     let mut report = laggard_explain::run(&Arc::new(scenario), seed, |_, _| ());
     assert_eq!(report.failed_steps, 0);
     report.timeline.seek(end);
-    laggard_live::paused_snapshot(&report.timeline, focus, None)
+    laggard_view::paused_snapshot(&report.timeline, focus, None)
 }
 
 proptest! {

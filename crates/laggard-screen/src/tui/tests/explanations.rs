@@ -17,7 +17,7 @@ use crate::{
 
 /// Plays a script with a stale read at db2 to its last sentence.
 fn after_the_stale_read(seed: u64) -> Driver {
-    let preset = include_str!("../../../tests/cases/stale-reads/the-read-just-judged.yaml");
+    let preset = include_str!("../../../../../tests/cases/stale-reads/the-read-just-judged.yaml");
     let scenario = scenario(preset);
     let mut driver = Driver::new(Scenario {
         seed: Seed(seed),
@@ -233,7 +233,8 @@ fn a_write_that_a_failover_lost_is_explained_by_the_promotion() {
 
 #[test]
 fn a_broken_guarantee_is_explained_although_no_read_is_stale() {
-    let preset = include_str!("../../../tests/cases/causes/only-linearizability-is-broken.yaml");
+    let preset =
+        include_str!("../../../../../tests/cases/causes/only-linearizability-is-broken.yaml");
     let mut driver = Driver::played(scenario(preset), "n");
     driver.wait_for_script();
     driver.keys("e");

@@ -5,12 +5,12 @@ use std::{
     sync::Arc,
 };
 
-use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::RunReport;
 use laggard_sim::{RunPosition, SimTime};
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_testkit::{built_in, random_preset, runs, sample, seeds};
-use laggard_widgets::diagram::{Figure, FigureRoom, Timeline, TooNarrow};
+use laggard_view::{Snapshot, paused_snapshot};
+use laggard_widgets::diagram::{DiagramFigure, FigureRoom, TimelineState, TooNarrow};
 use ratatui::layout::Size;
 use strum::VariantArray;
 
@@ -110,12 +110,12 @@ fn check_figure(snapshot: &Snapshot, from: RunPosition, width: u16, story: &str)
             is_width_strict: true,
             is_bare: width.is_multiple_of(2),
         };
-        let figure = Figure::draw(&part, snapshot, ui.styles(), room)?;
+        let figure = DiagramFigure::draw(&part, snapshot, ui.styles(), room)?;
         assert!(figure.buffer.area.width <= width, "{story}");
         Ok(figure)
     };
     let figure = draw(width).or_else(|error: TooNarrow| draw(error.needed));
-    let Figure { buffer, layout, .. } = figure.expect(story);
+    let DiagramFigure { buffer, layout, .. } = figure.expect(story);
     let context = format!("from {from:?}:\n{}\n{story}", buffer_text(&buffer));
 
     let rows = &layout.diagram.rows;
@@ -154,7 +154,7 @@ fn a_figure_has_every_request_and_fault_of_its_act() {
             paused_snapshot(&timeline, scenario.focus, None)
         };
         let whole = snapshot_at(report.timeline.end());
-        if !Timeline::has_diagram(&whole, 114) {
+        if !TimelineState::has_diagram(&whole, 114) {
             continue;
         }
         let width = 30 + u16::try_from(seed % 90).expect("small");

@@ -2,13 +2,13 @@
 //! advice suggests.
 
 use laggard_explain::EventCategory;
-use laggard_live::{PauseKind, StatusMessage};
 use laggard_sim::{
     Seed, SimDuration,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::Scenario,
 };
 use laggard_testkit::{built_in, scenario};
+use laggard_view::{PauseKind, StatusMessage};
 
 use super::driver::Driver;
 use crate::{presets::lesson_names, tui::frame::coach};

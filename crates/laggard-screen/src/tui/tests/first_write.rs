@@ -1,6 +1,5 @@
 //! Every preset can be played by hand: the clock waits at the OK of the first write.
 
-use laggard_live::{PauseKind, Snapshot};
 use laggard_run::{
     CommandSource,
     check::run_history::{FaultKind, RunOperation},
@@ -8,8 +7,9 @@ use laggard_run::{
 use laggard_sim::{OperationOutcome, action::Command, data::KeyState};
 use laggard_term::platform::events::KeyCode;
 use laggard_testkit::{built_in, sample};
+use laggard_view::{PauseKind, Snapshot};
 
-use super::walk::{Input, Law, Moment, Start, Verdict, assert_laws_hold, require};
+use super::walk::{Input, Law, LawResult, Moment, Start, assert_laws_hold, require};
 use crate::{
     presets::builtin_presets,
     tui::{keys::KeyChord, state::ListChoice, tests::driver::Driver},
@@ -70,7 +70,7 @@ impl Moment {
     }
 
     /// Looks at the copies as they were at the OK, in a run that is rewound to that step.
-    fn pauses_if_a_copy_lacks_the_write(&self) -> Verdict {
+    fn pauses_if_a_copy_lacks_the_write(&self) -> LawResult {
         let write = only_write(&self.newest).ok_or("no write")?;
         let version = &write.accepted.as_ref().ok_or("no version")?.version;
         let ok = write.returned.ok_or("no OK")?.position;

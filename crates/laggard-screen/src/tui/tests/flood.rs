@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_live::{LaboratoryRequest, saved::encode_session};
+use laggard_session::{SessionRequest, saved::encode_session};
 use laggard_sim::{RunPosition, SimDuration};
 use laggard_testkit::scenario;
 
@@ -63,7 +63,7 @@ fn undo_reaches_fewer_runs_if_they_are_flooded() {
     let mut driver = flooded();
     for _ in 0..6 {
         driver.keys("Rw");
-        driver.request(LaboratoryRequest::Wait(SimDuration::secs(12)));
+        driver.request(SessionRequest::Wait(SimDuration::secs(12)));
         while driver.snapshot().flood().is_none() {
             driver.wait(100);
         }

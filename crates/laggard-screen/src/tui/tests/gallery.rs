@@ -1,7 +1,7 @@
 //! Draws the pictures of the book that need key presses.
 //! `RUNS=all UPDATE_DOCS=1 cargo test -p laggard --lib gallery` writes them again.
 
-use std::{env, fs, path::Path, time::Duration};
+use std::{env, fs, time::Duration};
 
 use laggard_term::{
     svg::{AnimatedSvg, svg},
@@ -255,7 +255,7 @@ fn split_brain() -> String {
 
 /// Asserts that `file` contains `drawn`. With `UPDATE_DOCS` set, writes the file instead.
 pub(crate) fn check_drawn(file: &str, drawn: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
+    let path = laggard_testkit::repository().join(file);
     if env::var_os("UPDATE_DOCS").is_some() {
         fs::create_dir_all(path.parent().expect("a folder")).expect("writable");
         fs::write(&path, drawn).expect("writable");

@@ -1,14 +1,14 @@
 //! Laws of the grid, the stack and the picture with a cache.
 
-use laggard_live::{Highlight, TraceSide, TraceTarget};
 use laggard_sim::{CacheId, cache::CacheMessageKind, data::KeyState};
+use laggard_view::{Highlight, TraceSide, TraceTarget};
 use laggard_widgets::drawn::DrawnItem;
 use ratatui::{
     layout::{Position, Rect},
     style::Color,
 };
 
-use super::walk::{Law, Moment, Verdict, require};
+use super::walk::{Law, LawResult, Moment, require};
 
 pub(super) const LAWS: &[Law] = &[
     Law::when(
@@ -57,7 +57,7 @@ impl Moment {
     }
 
     /// The cards stand in one row, in the order of the caches, and each tells its own entry.
-    fn shows_each_cache_in_its_place(&self) -> Verdict {
+    fn shows_each_cache_in_its_place(&self) -> LawResult {
         let snapshot = &self.snapshot;
         let simulation = snapshot.run().simulation();
         let key = snapshot.focus.key;
@@ -92,7 +92,7 @@ impl Moment {
     }
 
     /// A writer's step leads to the card only if the write has sent that cache something.
-    fn leads_only_own_steps_to_the_card(&self) -> Verdict {
+    fn leads_only_own_steps_to_the_card(&self) -> LawResult {
         let snapshot = &self.snapshot;
         let steps = snapshot.cache_trace().into_iter();
         for step in
@@ -117,7 +117,7 @@ impl Moment {
     }
 
     /// Each running replica with one value shows its version, whatever else its card shows.
-    fn hides_no_version(&self) -> Verdict {
+    fn hides_no_version(&self) -> LawResult {
         let snapshot = &self.snapshot;
         for (node, card) in self.drawn_cards() {
             let held = self.shown_state(node, snapshot.focus.key);
@@ -161,7 +161,7 @@ impl Moment {
             })
     }
 
-    fn has_the_band_on_the_cache(&self) -> Verdict {
+    fn has_the_band_on_the_cache(&self) -> LawResult {
         let (cache, band) = self.band_of_hit().ok_or("no band")?;
         let card = self.cache_area(cache)?;
         let is_in_column = (card.left()..card.right()).contains(&band.x);

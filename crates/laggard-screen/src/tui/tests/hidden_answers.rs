@@ -3,7 +3,7 @@
 //! Each law plays two runs that have different answers, and compares their screens cell by cell. The
 //! runs differ in one premise, so a view that draws that premise is left to another pair of runs.
 
-use laggard_live::LaboratoryRequest;
+use laggard_session::SessionRequest;
 use laggard_sim::{NodeId, Seed, scenario::Scenario};
 use laggard_testkit::{expect_at_least, lesson_names, rng, runs, sample, scenario};
 use rand::{RngExt, seq::IndexedRandom};
@@ -42,7 +42,7 @@ const KEYS: [(&str, &str, &[&str]); 4] = [
 /// Goes on to the next question, or to the end of the script.
 fn go_on(driver: &mut Driver) {
     while driver.snapshot().script.next < driver.snapshot().script.steps {
-        driver.request(LaboratoryRequest::NextSentence);
+        driver.request(SessionRequest::NextSentence);
         driver.wait_for_script();
         if driver.snapshot().script.has_question() {
             return;
@@ -151,7 +151,7 @@ fn revisit(lesson: &str, question: u32, further: u32) -> Driver {
         go_on(&mut driver);
     }
     while driver.snapshot().script.prompt_counts.so_far > asked {
-        driver.request(LaboratoryRequest::PreviousSentence);
+        driver.request(SessionRequest::PreviousSentence);
     }
     // A value keeps its colour, which depends on the values that the screen has shown before.
     driver.ui.colours = ColourAssignment::default();

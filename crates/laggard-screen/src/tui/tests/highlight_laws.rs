@@ -3,21 +3,21 @@
 use std::collections::BTreeSet;
 
 use laggard_explain::sentences::Failure;
-use laggard_live::{Alarm, Highlight, Snapshot, VerdictKind};
 use laggard_run::check::{
     AnomalyKind,
     run_history::{FaultKind, RunOperation},
 };
 use laggard_sim::{NodeId, NodeStatus, net::PartitionShape};
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use laggard_testkit::scenario;
+use laggard_view::{Alarm, Highlight, Snapshot, VerdictKind};
 use laggard_widgets::drawn::{DrawnItem, WordKind};
 use ratatui::buffer::Buffer;
 
 use super::{
     driver::Driver,
     truth::text_of,
-    walk::{Law, Moment, Start, Verdict, assert_laws_hold, require},
+    walk::{Law, LawResult, Moment, Start, assert_laws_hold, require},
 };
 
 pub(super) const LAWS: &[Law] = &[
@@ -96,7 +96,7 @@ fn is_readable(DrawnItem { item, text, area }: &DrawnItem, moment: &Moment) -> b
         && in_cells(text, moment).iter().all(|it| cells.contains(it))
 }
 
-fn tells_each_item(moment: &Moment) -> Verdict {
+fn tells_each_item(moment: &Moment) -> LawResult {
     let frame = &moment.frame;
     let highlights = moment.snapshot.highlights();
     let mut drawn = frame.drawn.clone();
@@ -120,7 +120,7 @@ fn tells_each_item(moment: &Moment) -> Verdict {
     })
 }
 
-fn has_the_standing_faults(snapshot: &Snapshot) -> Verdict {
+fn has_the_standing_faults(snapshot: &Snapshot) -> LawResult {
     let simulation = snapshot.run().simulation();
     let is_up = |node: NodeId| simulation.status(node) == NodeStatus::Up;
     let nodes = simulation.node_ids();
@@ -163,7 +163,7 @@ fn has_the_standing_faults(snapshot: &Snapshot) -> Verdict {
     })
 }
 
-fn has_only_true_verdicts(snapshot: &Snapshot) -> Verdict {
+fn has_only_true_verdicts(snapshot: &Snapshot) -> LawResult {
     let ledger = snapshot.run().ledger();
     let losses = ledger.losses(snapshot.run().simulation());
     let is_lost = |write| losses.iter().any(|loss| loss.write == write);
@@ -201,7 +201,7 @@ fn has_only_true_verdicts(snapshot: &Snapshot) -> Verdict {
     Ok(())
 }
 
-fn has_the_latest_events(moment: &Moment) -> Verdict {
+fn has_the_latest_events(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     let items = &snapshot.highlights().items;
     let has_question = snapshot.script.has_question();

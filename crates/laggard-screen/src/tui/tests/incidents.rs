@@ -1,12 +1,12 @@
 //! An anomaly of several operations stops the clock and gets its textbook name, and a mitigation is shown.
 
-use laggard_live::{Incident, IncidentKind, Snapshot};
 use laggard_run::check::{self, AnomalyKind, VerdictSubject};
+use laggard_view::{Incident, IncidentKind, Snapshot};
 
 use super::{
     captions::{caption, check},
     driver::Driver,
-    walk::{Law, Moment, Verdict, require},
+    walk::{Law, LawResult, Moment, require},
 };
 
 pub(super) const LAWS: &[Law] = &[Law::when(
@@ -145,7 +145,7 @@ fn listed_incidents(moment: &Moment) -> Vec<Incident> {
 }
 
 /// Checks an incident against the verdicts on the whole run.
-fn is_confirmed_by_the_checkers(incident: &Incident, snapshot: &Snapshot) -> Verdict {
+fn is_confirmed_by_the_checkers(incident: &Incident, snapshot: &Snapshot) -> LawResult {
     let operation = |op| snapshot.operations.operation(op).expect("an operation");
     let witness = operation(incident.witness);
     let has_its_operations = incident.operations.contains(&incident.witness)

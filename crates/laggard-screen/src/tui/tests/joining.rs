@@ -1,6 +1,6 @@
 //! A client that joins a run is shown like any other.
 
-use laggard_live::LaboratoryRequest;
+use laggard_session::SessionRequest;
 use laggard_sim::{
     NodeId, SimTime,
     action::{ClientSpec, Command},
@@ -33,6 +33,6 @@ fn a_joined_client_is_drawn_above_a_card_until_the_run_is_rewound() {
         "{text}"
     );
     driver.ui.view = View::Replicas;
-    driver.request(LaboratoryRequest::SeekTime(SimTime::ZERO));
+    driver.request(SessionRequest::SeekTime(SimTime::ZERO));
     assert!(!shows_ann(&mut driver));
 }

@@ -4,10 +4,10 @@
 //! The module `keys` plays the rows. It also compares them with the program's key table,
 //! so a new action, chord or layer needs a new row in a scene that suits it.
 
+mod cluster;
 mod endings;
 mod goals;
 mod inside;
-mod laboratory;
 mod presenting;
 mod question;
 mod typing;
@@ -139,7 +139,7 @@ const fn close(keys: &'static str, words: &'static [&'static str]) -> Row {
 /// Returns all scenes.
 pub(super) fn scenes() -> impl Iterator<Item = &'static Scene> {
     let by_module = [
-        laboratory::SCENES,
+        cluster::SCENES,
         views::SCENES,
         inside::SCENES,
         typing::SCENES,

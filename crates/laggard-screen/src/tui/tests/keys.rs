@@ -3,10 +3,10 @@
 
 use std::{collections::BTreeSet, mem};
 
-use laggard_live::sentences::Refusal;
 use laggard_sim::action::{AntiEntropySchedule, NodeStatus, SessionGuarantee};
 use laggard_term::platform::events::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_testkit::scenario;
+use laggard_view::sentences::Refusal;
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{

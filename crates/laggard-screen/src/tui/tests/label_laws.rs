@@ -6,7 +6,7 @@ use ratatui::layout::{Position, Rect};
 
 use super::{
     driver::Driver,
-    walk::{Extra, Law, Moment, Verdict, improvised, require, value_word},
+    walk::{Extra, Law, LawResult, Moment, improvised, require, value_word},
 };
 
 pub(super) const LAWS: &[Law] = &[
@@ -34,7 +34,7 @@ impl Moment {
         self.shows_cluster() && self.is_at_least(80, 24) && !self.frame.network.keys.is_empty()
     }
 
-    fn overlap_has_two_quorums(&self) -> Verdict {
+    fn overlap_has_two_quorums(&self) -> LawResult {
         let snapshot = &self.snapshot;
         for (node, card) in snapshot.node_ids().zip(&self.frame.cards) {
             let is_in_quorum = |is_read: bool| {
@@ -67,7 +67,7 @@ impl Moment {
     }
 
     /// Each value stands on the card in block letters, in full, or as its beginning with an ellipsis.
-    fn value_is_shown(&self, node: NodeId, card: Rect) -> Verdict {
+    fn value_is_shown(&self, node: NodeId, card: Rect) -> LawResult {
         let simulation = self.snapshot.run().simulation();
         let text = self.text_of(card);
         for (index, &key) in self.frame.network.keys.iter().enumerate() {

@@ -1,12 +1,12 @@
 //! The caption names the user's last action, its advice is true, and a wait says how long it takes.
 
-use laggard_live::caption::CaptionKind;
 use laggard_testkit::scenario;
+use laggard_view::caption::CaptionKind;
 
 use super::{
     captions::caption,
     driver::Driver,
-    walk::{Law, Moment, Verdict, require},
+    walk::{Law, LawResult, Moment, require},
 };
 
 pub(super) const LAWS: &[Law] = &[Law::when(
@@ -15,7 +15,7 @@ pub(super) const LAWS: &[Law] = &[Law::when(
     names_the_last_action,
 )];
 
-fn names_the_last_action(moment: &Moment) -> Verdict {
+fn names_the_last_action(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     let began = moment.typed_commands().next().ok_or("no command")?.position;
     let latest = snapshot.caption();

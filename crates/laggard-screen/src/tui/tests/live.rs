@@ -1,4 +1,4 @@
-//! Tests of the laboratory inside the real event loop. Unlike the tests on a `Driver`, they send the
+//! Tests of the session inside the real event loop. Unlike the tests on a `Driver`, they send the
 //! bytes of a terminal and see every frame that the loop decides to draw.
 
 mod first_minute;
@@ -8,13 +8,14 @@ mod terminal;
 
 use std::{sync::Arc, time::Duration};
 
-use laggard_live::{AutoPause, ClockState, LaboratoryOptions, spawn};
+use laggard_session::{AutoPause, SessionOptions, spawn};
 use laggard_sim::scenario::Scenario;
 use laggard_term::{
     queries::Queries,
     theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
 use laggard_testkit::{built_in, scenario};
+use laggard_view::ClockState;
 
 use crate::{
     course::bookmark::BookmarkWriter,
@@ -57,9 +58,9 @@ fn new_ui() -> Ui {
     Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE)
 }
 
-/// Starts the laboratory without a journal or a bookmark, so that it touches no file of the user.
+/// Starts the session without a journal or a bookmark, so that it touches no file of the user.
 fn start(scenario: Scenario, ui: Ui, auto_pause: AutoPause, queries: Queries) -> Emulator {
-    let options = LaboratoryOptions {
+    let options = SessionOptions {
         seed: scenario.seed,
         auto_pause,
         clock: ClockState::Running,

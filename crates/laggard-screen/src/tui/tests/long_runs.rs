@@ -4,7 +4,7 @@ use laggard_explain::{
     fixes::{FixReport, FixSearch, SearchState},
     rerun::Count,
 };
-use laggard_live::LaboratoryRequest;
+use laggard_session::SessionRequest;
 use laggard_sim::SimDuration;
 use laggard_testkit::{sample, scenario};
 
@@ -13,7 +13,7 @@ use super::driver::Driver;
 fn fast_forward(driver: &mut Driver, seconds: u64) {
     let span = SimDuration::secs(seconds);
     let end = driver.snapshot().run().position().time + span;
-    driver.request(LaboratoryRequest::Wait(span));
+    driver.request(SessionRequest::Wait(span));
     while driver.snapshot().run().position().time < end {
         driver.wait(100);
     }

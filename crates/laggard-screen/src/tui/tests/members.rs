@@ -1,8 +1,8 @@
 //! The ring, and replicas that join and leave.
 
-use laggard_live::Snapshot;
 use laggard_sim::{NodeId, action::Membership};
 use laggard_testkit::{built_in, scenario};
+use laggard_view::Snapshot;
 use strum::VariantArray;
 
 use super::driver::Driver;

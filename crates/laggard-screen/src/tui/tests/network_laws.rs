@@ -4,16 +4,16 @@
 
 use std::collections::BTreeSet;
 
-use laggard_live::Snapshot;
 use laggard_run::{CommandSource, LoggedCommand, check::run_history::FaultKind};
 use laggard_sim::{MessageView, NodeId, action::Command, net::PartitionShape};
 use laggard_term::theme::ColourRole;
 use laggard_testkit::scenario;
+use laggard_view::Snapshot;
 use laggard_widgets::cluster::Layer;
 use ratatui::layout::Rect;
 
 use super::walk::{
-    Extra, Input, KnownFault, Law, Moment, Start, Verdict, assert_laws_hold, improvised, require,
+    Extra, Input, KnownFault, Law, LawResult, Moment, Start, assert_laws_hold, improvised, require,
 };
 
 pub(super) const LAWS: &[Law] = &[
@@ -40,13 +40,13 @@ impl Moment {
         self.shows_cluster() && self.is_at_least(80, 24)
     }
 
-    fn expect(&self, text: &str) -> Verdict {
+    fn expect(&self, text: &str) -> LawResult {
         require(self.body_says(text), || format!("no {text:?}"))
     }
 
     /// Where links are drawn, each pair of replicas has a wall or a mark between them exactly if
     /// their link is cut. A count of the cuts includes all of them.
-    fn shows_only_true_cuts(&self) -> Verdict {
+    fn shows_only_true_cuts(&self) -> LawResult {
         let sides = sides(&self.snapshot);
         let topology = self.snapshot.run().simulation().topology();
         let is_seen =
@@ -91,7 +91,7 @@ impl Moment {
         self.expect(&format!("{} {noun} cut", cuts.len()))
     }
 
-    fn shows_no_message_past_a_cut(&self) -> Verdict {
+    fn shows_no_message_past_a_cut(&self) -> LawResult {
         for (id, chip) in &self.frame.network.chips {
             let messages = &self.snapshot.view.messages;
             let Some(&MessageView { from, to, .. }) =
@@ -178,7 +178,7 @@ impl Moment {
         (!is_free && !is_sent_home).then_some([earlier_node, node])
     }
 
-    fn keeps_the_client_on_its_side(&self) -> Verdict {
+    fn keeps_the_client_on_its_side(&self) -> LawResult {
         let [from, to] = self.crossing().ok_or("no operation")?;
         let sides = sides(&self.newest);
         require(sides[from.index()] == sides[to.index()], || {

@@ -2,10 +2,10 @@
 
 use std::{collections::BTreeMap, fmt::Write, ops::RangeInclusive, sync::Arc};
 
-use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::action::{Condition, HistoryModel, KeyOperation};
 use laggard_testkit::{proptest_config, runs, scenario};
+use laggard_view::{Snapshot, paused_snapshot};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use super::{

@@ -1,7 +1,7 @@
 //! The screen under `--set`.
 
-use laggard_live::{SavedRun, encode_journal, saved::encode_session};
 use laggard_preset::WithChanges as _;
+use laggard_session::{SavedRun, encode_journal, saved::encode_session};
 use laggard_testkit::{built_in, scenario};
 
 use super::driver::Driver;

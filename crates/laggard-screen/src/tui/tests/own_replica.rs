@@ -27,7 +27,7 @@ fn with_source(stage: &str, source: &str) -> Scenario {
 
 /// Returns the preset `stage` with a Raft, which may lack one safety rule.
 pub(super) fn with_raft(stage: &str, removed_rule: Option<&str>) -> Scenario {
-    let source = include_str!("../../../tests/programs/rules/raft.py");
+    let source = include_str!("../../../../../tests/programs/rules/raft.py");
     let rule = removed_rule.unwrap_or_default();
     with_file(stage, "raft.py", &format!("{source}\nREMOVED = {rule:?}\n"))
 }

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use laggard_live::{Snapshot, paused_snapshot};
 use laggard_sim::{
     CacheId, NodeId, RunPosition, SimTime,
     data::{KeyState, Value},
 };
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_testkit::{built_in, sample};
+use laggard_view::{Snapshot, paused_snapshot};
 use laggard_widgets::{absence::absence_word, cluster::ClusterPicture};
 use ratatui::{
     buffer::Buffer,

@@ -4,8 +4,6 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_explain::{EventCategory, MessageLabel};
 use laggard_export::{ExportFormat, ExportedRun, run_lines::fact_line};
-use laggard_live::Snapshot;
-use laggard_live::diagram::Selection;
 use laggard_sim::{
     ClientId, EventKind, MessageId, SimDuration,
     action::{Command, MessageFault},
@@ -16,6 +14,7 @@ use laggard_testkit::{
     programs::{Gossip, Register, Tampered, Template, with_program},
     runs, scenario,
 };
+use laggard_view::{Snapshot, diagram::Selection};
 use proptest::{
     collection::vec,
     prelude::*,

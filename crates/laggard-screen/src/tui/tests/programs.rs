@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_live::LaboratoryRequest;
+use laggard_session::SessionRequest;
 use laggard_sim::{
     SimDuration, SimTime,
     protocol::program::{NotForPrograms, Program},
@@ -65,9 +65,7 @@ fn an_error_shows_its_place_its_cause_and_its_line() {
 fn an_error_stops_every_way_of_going_on() {
     let failed_at = SimTime::ZERO + SimDuration::millis(1_500);
     let mut seeking = running(Faulty, "w");
-    seeking.request(LaboratoryRequest::SeekTime(
-        failed_at + SimDuration::secs(9),
-    ));
+    seeking.request(SessionRequest::SeekTime(failed_at + SimDuration::secs(9)));
     let drivers = ["w|||", "wg|||", "n|||", "w|||, |||"].map(|keys| running(Faulty, keys));
     for mut driver in drivers.into_iter().chain([seeking]) {
         assert!(!driver.snapshot().clock.is_running());
@@ -108,7 +106,7 @@ fn the_settings_begin_a_new_run_with_the_program() {
 #[test]
 fn a_run_that_lacks_the_program_says_so() {
     let mut driver = running(Template, "");
-    driver.request(LaboratoryRequest::Load(
+    driver.request(SessionRequest::Load(
         Arc::new(scenario(PRESET)),
         scenario(PRESET).seed,
     ));

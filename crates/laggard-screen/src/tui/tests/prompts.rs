@@ -1,7 +1,7 @@
 //! Prompts, lists, the mouse and questions to the class.
 
-use laggard_live::sentences::Refusal;
 use laggard_term::platform::events::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use laggard_view::sentences::Refusal;
 use rand::{RngExt as _, seq::IndexedRandom as _};
 
 use super::{

@@ -1,7 +1,7 @@
 //! The bands and chips of the main view follow from the run.
 
-use laggard_live::LaboratoryRequest;
 use laggard_run::CommandSource;
+use laggard_session::SessionRequest;
 use laggard_sim::{
     EventKind, MessageId, OperationOutcome,
     action::{Command, MessageFault},
@@ -37,7 +37,7 @@ fn deliver(driver: &mut Driver, id: MessageId) {
     let fault = MessageFault::Deliver;
     let commands = vec![Command::Message { id, fault }];
     let source = CommandSource::Key("deliver".into());
-    driver.request(LaboratoryRequest::Execute(commands, source));
+    driver.request(SessionRequest::Execute(commands, source));
 }
 
 #[test]

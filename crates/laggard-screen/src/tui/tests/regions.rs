@@ -1,8 +1,8 @@
 //! Clusters with several regions. Each region has its own leader, and the screen must not call that
 //! split brain.
 
-use laggard_live::LaboratoryRequest;
 use laggard_run::CommandSource;
+use laggard_session::SessionRequest;
 use laggard_sim::{NodeId, action::Command, net::PartitionShape};
 use laggard_testkit::built_in;
 
@@ -127,7 +127,7 @@ fn behind_a_partition_only_the_write_region_can_write_and_only_up_to_the_bound()
         shape: PartitionShape::Groups(vec![(0..4).map(NodeId).collect()]),
     };
     let source = CommandSource::Key("p".into());
-    driver.request(LaboratoryRequest::Execute(vec![partition], source));
+    driver.request(SessionRequest::Execute(vec![partition], source));
     advises(
         &mut driver,
         "",

@@ -1,12 +1,13 @@
 //! In the opening preset, a demonstration has the same outcome however long the speaker talks.
 
-use laggard_live::{LaboratoryRequest, Snapshot};
 use laggard_run::check::AnomalyKind;
+use laggard_session::SessionRequest;
 use laggard_sim::{
     NodeId, SimDuration, SimTime,
     action::{Command, ConsistencyLevel, HealTarget, SettingChange},
 };
 use laggard_testkit::{expect_at_least, for_draws, runs, sample};
+use laggard_view::Snapshot;
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use super::driver::Driver;
@@ -74,7 +75,7 @@ fn is_at_rest(snapshot: &Snapshot) -> bool {
 
 /// Lets exactly this much time pass, even if an anomaly would stop the clock.
 fn talk(driver: &mut Driver, millis: u64) {
-    driver.request(LaboratoryRequest::Wait(SimDuration::millis(millis)));
+    driver.request(SessionRequest::Wait(SimDuration::millis(millis)));
 }
 
 fn converges_once_faults_end(driver: &mut Driver) -> bool {

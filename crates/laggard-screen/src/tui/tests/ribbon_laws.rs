@@ -3,13 +3,13 @@
 
 use std::ops::Range;
 
-use laggard_live::Snapshot;
 use laggard_run::check::run_history::FaultKind;
 use laggard_sim::{EventKind, Fact, SimTime, net::PartitionShape};
+use laggard_view::Snapshot;
 use laggard_widgets::ribbons::RibbonsLayout;
 use ratatui::layout::Rect;
 
-use super::walk::{Law, Moment, Verdict, require};
+use super::walk::{Law, LawResult, Moment, require};
 use crate::tui::state::View;
 
 pub(super) const LAWS: &[Law] = &[
@@ -72,7 +72,7 @@ impl<'a> Ribbons<'a> {
         }
     }
 
-    fn fold_no_event(&self) -> Verdict {
+    fn fold_no_event(&self) -> LawResult {
         let axis = &self.layout.axis;
         let columns = axis.column(axis.start())..self.layout.area.width;
         for gap in columns.filter(|column| axis.is_gap(*column)) {
@@ -124,7 +124,7 @@ impl<'a> Ribbons<'a> {
         walls
     }
 
-    fn walls_agree_with_the_network(&self) -> Verdict {
+    fn walls_agree_with_the_network(&self) -> LawResult {
         let walls = self.true_walls();
         for pair in self.layout.rows.lanes.windows(2) {
             let upper = pair[0].nodes[0];

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, RunPosition, Seed, SimTime, action::NodeStatus};
 use laggard_term::{
@@ -11,6 +10,7 @@ use laggard_term::{
     theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
 use laggard_testkit::{UnlessHalted as _, built_in, scenario};
+use laggard_view::{Snapshot, paused_snapshot};
 use laggard_widgets::ribbons::{Ribbons, RibbonsLayout};
 use ratatui::{buffer::Buffer, layout::Rect, style::Color, widgets::StatefulWidget};
 
@@ -284,7 +284,7 @@ fn under_load_a_frame_changes_only_the_newest_columns() {
     let scenario = scenario(preset);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
-    let mut series = laggard_live::SnapshotSeries::default();
+    let mut series = laggard_view::SnapshotSeries::default();
     let mut last: Option<Buffer> = None;
     let mut changed = 0;
     for frame in 0..100 {

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use laggard_live::{KeyAtReplica, Snapshot};
 use laggard_run::script::LessonPrompt;
 use laggard_testkit::scenario;
+use laggard_view::{KeyAtReplica, Snapshot};
 
 use super::{driver::Driver, truth::text_of};
 use crate::tui::keys::Action;
@@ -13,7 +13,7 @@ use crate::tui::keys::Action;
 /// Plays the next step of the script to its end.
 fn play_step(driver: &mut Driver) {
     driver.keys("⎋");
-    driver.request(laggard_live::LaboratoryRequest::NextStep);
+    driver.request(laggard_session::SessionRequest::NextStep);
     while driver.snapshot().clock.run_until.is_some() {
         driver.wait(1_000);
     }

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use laggard_live::sentences::Refusal;
 use laggard_preset::{
     WithChanges as _,
     settings::{Choice, Setting, TABLE, cluster::ZONES, parse_duration},
@@ -12,6 +11,7 @@ use laggard_preset::{
 use laggard_sim::scenario::Scenario;
 use laggard_term::platform::events::{KeyCode, MouseEventKind};
 use laggard_testkit::{built_in, programs::Template, rng, runs, sample};
+use laggard_view::sentences::Refusal;
 use rand::{
     RngExt as _,
     seq::{IndexedRandom, IteratorRandom},

@@ -2,8 +2,9 @@
 
 use std::fs;
 
-use laggard_live::{JournalFolder, caption::CaptionKind};
+use laggard_session::JournalFolder;
 use laggard_testkit::{TestRng, built_in, rng, runs, scenario};
+use laggard_view::caption::CaptionKind;
 use rand::{RngExt as _, seq::IndexedRandom};
 
 use super::driver::Driver;

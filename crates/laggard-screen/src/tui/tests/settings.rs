@@ -1,8 +1,8 @@
 //! The settings panel: its rows, its sentences, and the changes that begin a new run.
 
-use laggard_live::encode_session;
 use laggard_preset::settings::{Restart, cluster, leaderless, requests, sql};
 use laggard_run::CommandSource;
+use laggard_session::encode_session;
 use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel, data::ConflictResolution};
 
 use super::driver::Driver;

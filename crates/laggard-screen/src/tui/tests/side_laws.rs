@@ -2,23 +2,23 @@
 
 use std::collections::BTreeSet;
 
-use laggard_live::{
-    Snapshot,
-    diagram::{Actor, Banner, Diagram, Selection, State},
-};
 use laggard_run::{
     check::{Anomaly, AnomalyKind},
     number_words::count_word,
 };
 use laggard_sim::NodeId;
 use laggard_term::theme::ColourRole;
+use laggard_view::{
+    Snapshot,
+    diagram::{Actor, Banner, Diagram, Selection, State},
+};
 use laggard_widgets::cluster::Layer;
 use ratatui::layout::Position;
 
 use super::{
     diagram_laws::{diagram, has_diagram, layout, shows_present, texts},
     network_laws::sides,
-    walk::{Law, Moment, Start, Verdict, assert_laws_hold, require},
+    walk::{Law, LawResult, Moment, Start, assert_laws_hold, require},
 };
 
 pub(super) const LAWS: &[Law] = &[
@@ -64,7 +64,7 @@ fn replicas(diagram: &Diagram) -> impl Iterator<Item = NodeId> {
     })
 }
 
-fn has_the_same_sides(moment: &Moment) -> Verdict {
+fn has_the_same_sides(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     let groups = groups(snapshot);
     // A wall that moves is healed and set again, and the playhead may stand in between.
@@ -97,7 +97,7 @@ fn has_the_same_sides(moment: &Moment) -> Verdict {
     )
 }
 
-fn draws_the_sides(moment: &Moment, groups: &BTreeSet<Vec<NodeId>>) -> Verdict {
+fn draws_the_sides(moment: &Moment, groups: &BTreeSet<Vec<NodeId>>) -> LawResult {
     let (snapshot, diagram, layout) = (&moment.newest, diagram(moment), layout(moment));
     let is_present = |state: &State| {
         state
@@ -191,7 +191,7 @@ fn losses(snapshot: &Snapshot) -> Vec<&Anomaly> {
         .collect()
 }
 
-fn tells_each_loss(moment: &Moment) -> Verdict {
+fn tells_each_loss(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     let count = losses(snapshot).len();
     if moment.caption.contains("acknowledged write")

@@ -1,9 +1,9 @@
 //! PostgreSQL and MariaDB on the screen: the card of a standby is accurate, and the keys can carry
 //! out a failover by hand.
 
-use laggard_live::sentences::Refusal;
 use laggard_preset::settings::{primary, sql};
 use laggard_testkit::built_in;
+use laggard_view::sentences::Refusal;
 
 use super::{driver::Driver, regions::driver, truth::text_of};
 use crate::{

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use laggard_explain::stage::{self, Requirement, StageFailure, StageResult};
-use laggard_live::diagram::{Row, Selection, Sign};
-use laggard_live::{LaboratoryRequest, StageEnding};
+use laggard_report::{Verbosity, run_text};
 use laggard_run::{Outcome, Timeline};
+use laggard_session::SessionRequest;
 use laggard_sim::{
     protocol::program::{CallEvent, CallResult, Program, ProgramCall, ProgramReply},
     scenario::Scenario,
@@ -15,13 +15,14 @@ use laggard_testkit::{
     programs::{Faulty, Gossip, Ranking, Register, Sending, Tampered, Template, with_program},
     runs, scenario,
 };
+use laggard_view::{
+    StageEnding,
+    diagram::{Row, Selection, Sign},
+};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use super::driver::Driver;
-use crate::{
-    cli::{Verbosity, run_text},
-    tui::state::Effect,
-};
+use crate::tui::state::Effect;
 
 const CONDITIONS: &[&str] = &[
     "converged",
@@ -262,7 +263,7 @@ fn a_saved_program_gets_its_own_result() {
             let [old, new] = [old, new]
                 .map(|it| Arc::new(scenario(&preset).with_program(it).expect("suitable")));
             let mut screen = ended(&old);
-            screen.request(LaboratoryRequest::Reload(Arc::clone(&new), new.seed));
+            screen.request(SessionRequest::Reload(Arc::clone(&new), new.seed));
             screen.wait(1_000);
             let judged = StageEnding::Judged(stage::play(&new, new.seed));
             prop_assert_eq!(screen.snapshot().script.stage_ending.clone(), Some(judged));

@@ -1,12 +1,12 @@
 //! The row of the story keeps the last commands and their outcomes, and all of it is true.
 
-use laggard_live::{OperationPart, Snapshot, StoryEntry};
 use laggard_sim::{EventKind, NodeId, OperationId, RunPosition, action::Command};
+use laggard_view::{OperationPart, Snapshot, StoryEntry};
 
 use super::{
     driver::Driver,
     truth::text_of,
-    walk::{Law, Moment, Verdict, require},
+    walk::{Law, LawResult, Moment, require},
 };
 
 pub(super) const LAWS: &[Law] = &[
@@ -128,7 +128,7 @@ fn is_consequence(entry: &StoryEntry<'_>) -> bool {
     matches!(entry, StoryEntry::Ignored(..) | StoryEntry::CaughtUp(..))
 }
 
-fn has_only_true_consequences(moment: &Moment) -> Verdict {
+fn has_only_true_consequences(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     for entry in snapshot.story().ok_or("no story")?.entries {
         let is_true = match &entry {
@@ -163,7 +163,7 @@ fn told_operations(snapshot: &Snapshot) -> Vec<OperationId> {
 }
 
 /// A story that is not whole has the latest operations on the shown keys.
-fn has_every_operation(moment: &Moment) -> Verdict {
+fn has_every_operation(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     let keys = snapshot.shown_keys();
     let log = snapshot.run().log()[..snapshot.run().applied_commands()].iter();
@@ -179,7 +179,7 @@ fn has_every_operation(moment: &Moment) -> Verdict {
     )
 }
 
-fn has_causes_first(moment: &Moment) -> Verdict {
+fn has_causes_first(moment: &Moment) -> LawResult {
     // The latest answer or verdict that the entries so far have told.
     let mut told = 0;
     for entry in moment.newest.story().ok_or("no story")?.entries {

@@ -3,10 +3,10 @@
 use std::fs;
 
 use laggard_explain::sentences::ending_text;
-use laggard_live::caption::CaptionKind;
 use laggard_testkit::repository;
+use laggard_view::caption::CaptionKind;
 
-use super::walk::{Law, Moment, Verdict, require};
+use super::walk::{Law, LawResult, Moment, require};
 
 pub(super) const LAWS: &[Law] = &[Law::when(
     "the caption names a failure by its outcome",
@@ -53,7 +53,7 @@ fn no_stored_picture_uses_a_second_name_for_a_thing() {
     }
 }
 
-fn names_the_failure(moment: &Moment) -> Verdict {
+fn names_the_failure(moment: &Moment) -> LawResult {
     let caption = moment.newest.caption();
     let op = caption.kind.operation().ok_or("no failure")?;
     let operation = moment

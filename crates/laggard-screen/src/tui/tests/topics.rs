@@ -1,8 +1,7 @@
 //! Every topic can be started from the first screen: in the settings, by `:`, and from help.
 
-use laggard_live::encode_session;
-use laggard_preset::settings::Setting;
-use laggard_preset::settings::{cache, cluster, primary, requests};
+use laggard_preset::settings::{Setting, cache, cluster, primary, requests};
+use laggard_session::encode_session;
 use laggard_sim::{
     Probability,
     action::Protocol,
@@ -28,7 +27,7 @@ fn plain(keys: &str) -> Driver {
 
 #[test]
 fn each_topic_of_a_lecture_takes_at_most_eight_keys() {
-    type IsSetUp = fn(&laggard_live::Snapshot) -> bool;
+    type IsSetUp = fn(&laggard_view::Snapshot) -> bool;
     let topics: [(&[&str], IsSetUp); 6] = [
         (
             &["K ▼ ► ⎋", ": primary ⏎ ⎋", "? primary ⏎ ⎋"],

@@ -3,25 +3,26 @@
 use std::sync::Arc;
 
 use laggard_explain::diagnosis::DiagnosisSubject;
-use laggard_live::{Snapshot, encode_session, sentences::level_label};
 use laggard_preset::WithChanges as _;
 use laggard_run::{
     Player, Progress, Timeline,
     check::{AnomalyKind, Phase, StandingFault},
 };
+use laggard_session::encode_session;
 use laggard_sim::{
     SimDuration, Simulation,
     action::{Command, TrafficLevel},
     scenario::{Scenario, StepAction},
 };
 use laggard_testkit::{built_in, expect_at_least, preset_names, runs, sample, scenario};
+use laggard_view::{Snapshot, sentences::level_label};
 use rand::RngExt as _;
 
 use super::{
     driver::Driver,
     walk::{
-        FAULTS, Feature, Gesture, Input, Law, Moment, RandomUser, Start, Verdict, Walker, Weights,
-        require,
+        FAULTS, Feature, Gesture, Input, Law, LawResult, Moment, RandomUser, Start, Walker,
+        Weights, require,
     },
 };
 use crate::tui::keys::{Action, View};
@@ -323,7 +324,7 @@ fn has_only_traffic(moment: &Moment) -> bool {
         && !log.any(|logged| matches!(logged.command, Command::Submit(_)))
 }
 
-fn leaves_the_clock_and_the_caption(moment: &Moment) -> Verdict {
+fn leaves_the_clock_and_the_caption(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     let has_only_waited = matches!(moment.gesture[..], [Input::Wait(_)])
         && moment.before().newest.clock.is_running()
@@ -426,7 +427,7 @@ fn the_totals_on_the_screen_are_those_of_the_saved_session() {
 }
 
 /// The subject of this law is that the words of the caption agree with the scores.
-fn blames_a_partition_only_for_its_harm(moment: &Moment) -> Verdict {
+fn blames_a_partition_only_for_its_harm(moment: &Moment) -> LawResult {
     let snapshot = &moment.newest;
     let headline = snapshot.captions().fault_scores().ok_or("no scores")?;
     let phases = snapshot.run().ledger().phases().iter();

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use laggard_live::LaboratoryRequest;
 use laggard_run::script::AwaitedEvent;
+use laggard_session::SessionRequest;
 use laggard_sim::{
     KeyId, NodeId, Probability, SimDuration, SimTime, action::Condition, scenario::WorkloadSpec,
 };
@@ -16,7 +16,7 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     let now = |driver: &Driver| driver.snapshot().view.position.time;
     // The write reaches the second replica after 2 s.
     let mut driver = Driver::after(3, "w");
-    driver.request(LaboratoryRequest::RunTo(AwaitedEvent::Fresh(
+    driver.request(SessionRequest::RunTo(AwaitedEvent::Fresh(
         NodeId(1),
         KeyId(0),
     )));
@@ -38,7 +38,7 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     );
     // The partition drops the messages that reach it.
     let mut driver = Driver::after(3, "w");
-    driver.request(LaboratoryRequest::RunTo(AwaitedEvent::MessageDropped));
+    driver.request(SessionRequest::RunTo(AwaitedEvent::MessageDropped));
     driver.keys("p||||||||");
     let snapshot = driver.snapshot();
     assert_eq!(
@@ -51,7 +51,7 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     );
     assert!(!snapshot.clock.is_running());
     let mut driver = Driver::after(3, "w");
-    driver.request(LaboratoryRequest::RunThrough(Condition::Settled));
+    driver.request(SessionRequest::RunThrough(Condition::Settled));
     driver.keys("||||||");
     assert!(
         driver.status().starts_with("the wait is over: settled"),
@@ -60,7 +60,7 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     );
     // No replica is stale, and no operation that could fail is pending.
     driver.keys(" wu");
-    driver.request(LaboratoryRequest::RunTo(AwaitedEvent::Failed));
+    driver.request(SessionRequest::RunTo(AwaitedEvent::Failed));
     assert!(
         driver.status().starts_with("the wait would never end: "),
         "{}",
@@ -160,7 +160,7 @@ fn after_another_command_what_was_undone_before_is_not_done_again() {
 fn loading_a_smaller_cluster_selects_a_replica_that_exists() {
     let mut driver = Driver::after(6, "6");
     let seed = driver.snapshot().scenario.seed;
-    driver.request(LaboratoryRequest::Load(Arc::new(favourite_colour(3)), seed));
+    driver.request(SessionRequest::Load(Arc::new(favourite_colour(3)), seed));
     assert_eq!(driver.ui.selection.replica.index(), 2);
     driver.assert_shows(&["► 3 nyc"]);
 }

@@ -1,8 +1,8 @@
 //! The screen agrees with the state of the cluster. These tests compare it with the snapshot of the
 //! run, and not with a stored frame.
 
-use laggard_live::ReplicaFreshness;
 use laggard_sim::{NodeId, NodeStatus};
+use laggard_view::ReplicaFreshness;
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{driver::Driver, pictures::monitored};

@@ -3,11 +3,11 @@
 
 mod reader;
 
-use std::{fs, path::Path, sync::Arc};
+use std::{fs, sync::Arc};
 
 use laggard_explain::stage::is_stage;
-use laggard_live::Snapshot;
 use laggard_preset::file::Citation;
+use laggard_view::Snapshot;
 
 use super::driver::{Driver, values};
 use crate::{presets::builtin_presets, tui::state::Effect};
@@ -21,8 +21,8 @@ const WITH_PYTHON: [&str; 3] = ["own-replica.md", "consistent-replica.md", "raft
 /// The tutorial that gives its keys in tables, as the README does. It has tests of its own.
 const WITH_TABLES: &str = "cluster.md";
 
-const README: &str = include_str!("../../../README.md");
-const CLUSTER_TUTORIAL: &str = include_str!("../../../docs/tutorials/cluster.md");
+const README: &str = include_str!("../../../../../README.md");
+const CLUSTER_TUTORIAL: &str = include_str!("../../../../../docs/tutorials/cluster.md");
 
 fn launched() -> Driver {
     Driver::launched("favorite-color")
@@ -36,7 +36,7 @@ fn other_run(driver: &Driver) -> Snapshot {
 
 #[test]
 fn the_keys_of_every_tutorial_lead_to_what_it_quotes() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/tutorials");
+    let folder = laggard_testkit::repository().join("docs/tutorials");
     for entry in fs::read_dir(folder).expect("a folder") {
         let path = entry.expect("an entry").path();
         let page = fs::read_to_string(&path).expect("a page");
@@ -54,7 +54,7 @@ fn the_keys_of_every_tutorial_lead_to_what_it_quotes() {
 #[test]
 #[ignore = "needs Python"]
 fn the_keys_of_the_tutorial_on_an_own_replica_lead_to_what_it_quotes() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/tutorials");
+    let folder = laggard_testkit::repository().join("docs/tutorials");
     for name in WITH_PYTHON {
         let page = fs::read_to_string(folder.join(name)).expect("a page");
         for pace in PACES {

@@ -1,7 +1,6 @@
 //! What a lecturer does in every lecture takes at most three keys, a search finds it by the usual
 //! words, and what is drawn can be clicked.
 
-use laggard_live::{Snapshot, Speed};
 use laggard_preset::settings::{
     Setting,
     cache::STRATEGY,
@@ -11,18 +10,17 @@ use laggard_preset::settings::{
     requests::{READ_LEVEL, TRAFFIC, WRITE_LEVEL},
 };
 use laggard_sim::{NodeId, action::ConsistencyLevel};
-use laggard_term::{
-    paint::cells,
-    platform::events::{MouseButton, MouseEventKind},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use laggard_testkit::{built_in, sample};
+use laggard_view::{Snapshot, Speed};
 use ratatui::{layout::Position, style::Modifier};
 use unicode_width::UnicodeWidthStr;
 
 use super::driver::{Driver, rows};
 use crate::{
     presets::builtin_presets,
-    tui::state::{ListKind, Overlay, SettingRow, SidePanel, Sides, Ui, View, item_at},
+    tui::state::{ListKind, Overlay, PlannedSides, SettingRow, SidePanel, Ui, View, item_at},
 };
 
 const MAX_KEYS: usize = 3;
@@ -231,7 +229,7 @@ const WISHES: &[(&str, &str, &[&str], Panel, Outcome)] = &[
         |_, shown| {
             let topology = shown.scenario.topology();
             let zone = topology.zone_of(NodeId(0)).expect("a zone");
-            Sides::of(shown).side_of(NodeId(0)) == topology.members(zone)
+            PlannedSides::of(shown).side_of(NodeId(0)) == topology.members(zone)
         },
     ),
     (
@@ -371,7 +369,7 @@ fn a_drag_shows_the_sides_that_its_release_makes() {
         assert_eq!(driver.text(80, 24).contains('╎'), side.len() < 3);
 
         driver.mouse(MouseEventKind::Up(MouseButton::Left), x, y);
-        let sides = Sides::of(&driver.snapshot());
+        let sides = PlannedSides::of(&driver.snapshot());
         assert!(
             sides
                 .side_of(NodeId(2))

@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use laggard_explain::EventCategory;
-use laggard_live::PlayheadCount;
 use laggard_term::theme::ASCII;
+use laggard_view::PlayheadCount;
 
 use super::driver::{Driver, rows};
 use crate::tui::state::ListKind;

@@ -40,9 +40,9 @@ use self::{
     walker::Counts,
 };
 pub(super) use self::{
-    input::{Input, advised_inputs, event_of, parse},
+    input::{Input, advised_inputs, parse},
     known_faults::KnownFault,
-    law::{Law, Verdict, require},
+    law::{Law, LawResult, require},
     moment::{Moment, value_word},
     start::{Extra, SYSTEMS, Start, improvised},
     user::{Feature, Gesture, RandomUser, Weights},

@@ -3,7 +3,8 @@
 mod candidates;
 mod picture;
 
-use laggard_live::{CompareWith, LaboratoryRequest, Snapshot};
+use laggard_session::SessionRequest;
+use laggard_view::{CompareWith, Snapshot};
 pub(crate) use picture::ComparisonPicture;
 
 use crate::tui::state::{
@@ -24,12 +25,12 @@ impl Ui {
         }
     }
 
-    /// Lists the runs to compare with. If an explanation has found fixes, asks the laboratory to
+    /// Lists the runs to compare with. If an explanation has found fixes, asks the session to
     /// measure their costs.
     pub(crate) fn open_changes(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let mut effects = self.open_list(ListKind::Compare, comparison_entries(snapshot));
         if self.offers_fixes(snapshot) {
-            effects.push(Effect::Request(LaboratoryRequest::TryFixes));
+            effects.push(Effect::Request(SessionRequest::TryFixes));
         }
         effects
     }
@@ -63,14 +64,14 @@ impl Ui {
     pub(crate) fn end_comparison(&mut self) -> Vec<Effect> {
         self.view = View::Replicas;
         self.status.show("the comparison has ended");
-        vec![Effect::Request(LaboratoryRequest::Comparison(None))]
+        vec![Effect::Request(SessionRequest::Comparison(None))]
     }
 
     /// Starts the comparison and opens its view.
     pub(crate) fn compare_with(&mut self, other: CompareWith) -> Vec<Effect> {
         self.view = View::Replicas;
         self.side_panel = SidePanel::Closed;
-        vec![Effect::Request(LaboratoryRequest::Comparison(Some(other)))]
+        vec![Effect::Request(SessionRequest::Comparison(Some(other)))]
     }
 }
 

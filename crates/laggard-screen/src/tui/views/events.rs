@@ -1,7 +1,8 @@
 //! The keys and the state of the Events tab.
 
-use laggard_live::{LaboratoryRequest, Snapshot};
+use laggard_session::SessionRequest;
 use laggard_support::text::join;
+use laggard_view::Snapshot;
 use laggard_widgets::events::RunRows;
 use ratatui::layout::Position;
 
@@ -89,8 +90,8 @@ impl Ui {
             self.select_replica(node.index() % snapshot.view.replicas.len());
         }
         vec![Effect::Request(match rows.event(index) {
-            Some(_) => LaboratoryRequest::Seek(at),
-            None => LaboratoryRequest::SeekAnomaly(at),
+            Some(_) => SessionRequest::Seek(at),
+            None => SessionRequest::SeekAnomaly(at),
         })]
     }
 

@@ -3,20 +3,20 @@
 
 use std::sync::Arc;
 
-use laggard_live::{
-    ServerInfo, Snapshot,
+use laggard_session::{
+    ServerInfo,
     class::participants::{
         ClassState, GUARANTEED_SLOTS, SlotKind, active_client_names, client_named, count_by_address,
     },
-    sentences::Refusal,
 };
 use laggard_sim::{action::Command, scenario::limits::MAX_CLIENTS};
-use laggard_support::text::pluralize;
-use laggard_term::{
-    paint::{cells, wrap},
+use laggard_support::{
     shell::shell_quote,
-    theme::ColourRole,
+    text::pluralize,
+    text_layout::{cells, wrap},
 };
+use laggard_term::theme::ColourRole;
+use laggard_view::{Snapshot, sentences::Refusal};
 use laggard_widgets::qr_code::QrCodeWidget;
 use ratatui::{
     buffer::Buffer,

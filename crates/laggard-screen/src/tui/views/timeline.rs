@@ -1,12 +1,14 @@
 //! The keys of the Timeline tab, and moving the playhead with the mouse.
 
-use laggard_live::{
-    LaboratoryRequest, Snapshot,
+use laggard_session::SessionRequest;
+use laggard_sim::{NodeId, RunPosition};
+use laggard_view::{
+    Snapshot,
     chart::ChartEvent,
     diagram::{Actor, Row},
 };
-use laggard_sim::{NodeId, RunPosition};
-use laggard_widgets::diagram::{Choices, DiagramLayout, Form, Timeline};
+use laggard_widgets::diagram::{Choices, DiagramLayout, Form, TimelineState};
+use laggard_widgets::ribbons::TimeRowPlace;
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -25,7 +27,7 @@ impl Ui {
         snapshot: &Snapshot,
     ) -> Option<Vec<Effect>> {
         // Keys may come before the first frame of this tab.
-        let has_diagram = Timeline::has_diagram(snapshot, inner_width(self.frame.size.width));
+        let has_diagram = TimelineState::has_diagram(snapshot, inner_width(self.frame.size.width));
         let state = &mut self.views.timeline.diagram;
         match (action, has_diagram) {
             (Action::Inspect | Action::Close, true) if state.shows_causes => {
@@ -34,7 +36,7 @@ impl Ui {
             (Action::Inspect, true) => {
                 state.shows_causes = true;
                 if snapshot.clock.runs_by_itself() {
-                    return Some(vec![Effect::Request(LaboratoryRequest::Interrupt)]);
+                    return Some(vec![Effect::Request(SessionRequest::Interrupt)]);
                 }
             }
             (Action::Left | Action::Right, true) => {
@@ -136,7 +138,7 @@ impl Ui {
     fn go_to_end(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         self.views.timeline.diagram.chosen = None;
         if snapshot.playhead.is_in_past() {
-            return vec![Effect::Request(LaboratoryRequest::ToEnd)];
+            return vec![Effect::Request(SessionRequest::ToEnd)];
         }
         self.refuse_action("this is the latest moment; Space resumes the clock")
     }
@@ -175,7 +177,7 @@ impl Ui {
         match chart.events.iter().rfind(is_before) {
             Some(event) => self.go_to_event(*event),
             // The chart of a busy run does not keep its older events.
-            None if chart.is_thinned => vec![Effect::Request(LaboratoryRequest::StepBack)],
+            None if chart.is_thinned => vec![Effect::Request(SessionRequest::StepBack)],
             None => vec![seek(snapshot.run().beginning())],
         }
     }
@@ -189,7 +191,7 @@ impl Ui {
             .position(|event| event.position.step > playhead.step)
         {
             // The chart of a busy run may have dropped events between the playhead and its first one.
-            Some(0) if chart.is_thinned => vec![Effect::Request(LaboratoryRequest::Step)],
+            Some(0) if chart.is_thinned => vec![Effect::Request(SessionRequest::Step)],
             Some(index) => self.go_to_event(chart.events[index]),
             None => self.go_to_end(snapshot),
         }
@@ -229,7 +231,11 @@ impl Ui {
             Some(DraggedAxis::Ribbons(layout)) => layout,
             Some(DraggedAxis::Row(row)) => {
                 return vec![Effect::Request(
-                    row.request_at(at.x, snapshot.playhead.branch_end.time),
+                    match row.place_at(at.x, snapshot.playhead.branch_end.time) {
+                        TimeRowPlace::End => SessionRequest::ToEnd,
+                        TimeRowPlace::Position(position) => SessionRequest::Seek(position),
+                        TimeRowPlace::Time(time) => SessionRequest::SeekTime(time),
+                    },
                 )];
             }
             None => return Vec::new(),
@@ -245,16 +251,16 @@ impl Ui {
             .map(|event| event.position)
             .rfind(is_inside);
         let request = match anomaly.or(event) {
-            Some(position) => LaboratoryRequest::Seek(position),
+            Some(position) => SessionRequest::Seek(position),
             None if period.end <= snapshot.playhead.branch_end.time => {
-                LaboratoryRequest::SeekTime(period.start)
+                SessionRequest::SeekTime(period.start)
             }
-            None => LaboratoryRequest::ToEnd,
+            None => SessionRequest::ToEnd,
         };
         vec![Effect::Request(request)]
     }
 }
 
 fn seek(position: RunPosition) -> Effect {
-    Effect::Request(LaboratoryRequest::Seek(position))
+    Effect::Request(SessionRequest::Seek(position))
 }

@@ -2,13 +2,11 @@
 
 use std::{collections::BTreeSet, iter};
 
+use laggard_view::NAME_PREFIX;
 use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 use unicode_security::skeleton;
 use unicode_width::UnicodeWidthChar;
 
-/// The first character of every participant's name. Presets cannot use it, so the screen can find
-/// all names that it has to hide.
-pub const NAME_PREFIX: char = '@';
 /// The maximum length of a name in characters, without the prefix.
 const MAX_NAME_LENGTH: usize = 16;
 

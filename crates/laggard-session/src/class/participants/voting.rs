@@ -22,6 +22,7 @@ use laggard_sim::{
     SimTime,
     scenario::{PredictionChoice, Scenario},
 };
+use laggard_view::AnswerState;
 use serde::{Deserialize, Serialize};
 
 use super::{ClassState, Classroom};
@@ -88,19 +89,6 @@ pub struct ClassQuestion {
     /// In a vote that was opened again, the counted votes of those who had left by then.
     #[serde(default)]
     departed: Vec<u32>,
-}
-
-/// The state of a question's vote and of its right answer.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum AnswerState {
-    /// Participants can vote.
-    Open,
-    /// The vote is over, and the run has not answered yet.
-    Pending,
-    /// The run's answer, in the words of the choices.
-    Known(Arc<str>),
-    /// The lesson reveals the answer by some means other than a read.
-    Unspecified,
 }
 
 /// The present result of a round.

@@ -2,19 +2,19 @@
 
 use std::{sync::Arc, thread};
 
-use laggard_live::{
-    AutoPause, CallError, CallerKind, ClockState, ExternalCall, LaboratoryOptions,
-    LaboratoryRequest, PausedClockPolicy,
+use laggard_run::{CommandSource, check::run_history::RunOperation};
+use laggard_session::{
+    AutoPause, CallerKind, ExternalCall, PausedClockPolicy, SessionOptions, SessionRequest,
     class::participants::{ParticipantClients, active_client_names},
     spawn,
 };
-use laggard_run::{CommandSource, check::run_history::RunOperation};
 use laggard_sim::{
     CommandError, NodeId, RunPosition, Seed,
     action::{ClientSpec, ConsistencyLevel, KeyOperation},
     data::Value,
     scenario::{PhoneAccess, StepAction},
 };
+use laggard_view::{CallError, ClockState};
 use tokio::task::JoinHandle;
 
 use crate::actor::support::{TestActor, held, scripted, three_replicas, wall_ms, write};
@@ -93,14 +93,14 @@ async fn a_call_is_a_command_of_the_log() {
     );
     let first = after.run().log().iter().next().expect("a command");
     assert_eq!(first.cause, CommandSource::Key("GET".into()));
-    let undone = actor.request(LaboratoryRequest::Undo).await;
+    let undone = actor.request(SessionRequest::Undo).await;
     assert_eq!(held(&undone, 0), "tea");
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_call_is_rejected_while_the_clock_is_paused() {
     let mut actor = TestActor::new(three_replicas());
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     let answer = spawn_call(&actor, call(0, "x", writing("jam"), ConsistencyLevel::One))
         .await
         .expect("no panic");
@@ -115,10 +115,10 @@ async fn a_call_is_rejected_while_the_clock_is_paused() {
 #[tokio::test(start_paused = true)]
 async fn a_pending_call_fails_when_the_clock_is_paused_or_the_run_is_rewound() {
     for (request, why) in [
-        (LaboratoryRequest::Pause, CallError::PausedDuringCall),
-        (LaboratoryRequest::Undo, CallError::Reverted),
+        (SessionRequest::Pause, CallError::PausedDuringCall),
+        (SessionRequest::Undo, CallError::Reverted),
         (
-            LaboratoryRequest::Seek(RunPosition::default()),
+            SessionRequest::Seek(RunPosition::default()),
             CallError::Reverted,
         ),
     ] {
@@ -136,7 +136,7 @@ async fn a_pending_call_fails_when_the_clock_is_paused_or_the_run_is_rewound() {
 #[tokio::test(start_paused = true)]
 async fn a_call_that_may_wait_is_answered_after_the_clock_resumes() {
     let mut actor = TestActor::new(three_replicas());
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     let patient = ExternalCall {
         when_paused: PausedClockPolicy::Wait,
         ..call(0, "x", writing("jam"), ConsistencyLevel::All)
@@ -145,15 +145,15 @@ async fn a_call_that_may_wait_is_answered_after_the_clock_resumes() {
     tokio::time::sleep(wall_ms(100)).await;
     assert!(!pending.is_finished());
 
-    actor.request(LaboratoryRequest::Play).await;
+    actor.request(SessionRequest::Play).await;
     tokio::time::sleep(wall_ms(10)).await;
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     assert!(
         !pending.is_finished(),
         "that it was stopped again is no answer either"
     );
 
-    actor.request(LaboratoryRequest::Play).await;
+    actor.request(SessionRequest::Play).await;
     assert!(
         pending
             .await
@@ -169,7 +169,7 @@ async fn a_call_is_rejected_in_the_past_and_starts_no_branch() {
     let mut actor = TestActor::new(three_replicas());
     actor.execute(write(0, "jam")).await;
     actor
-        .request(LaboratoryRequest::Seek(RunPosition::default()))
+        .request(SessionRequest::Seek(RunPosition::default()))
         .await;
     for when_paused in [
         PausedClockPolicy::Reject,
@@ -186,7 +186,7 @@ async fn a_call_is_rejected_in_the_past_and_starts_no_branch() {
         );
     }
 
-    let after = actor.request(LaboratoryRequest::ToEnd).await;
+    let after = actor.request(SessionRequest::ToEnd).await;
     assert_eq!(
         (after.run().branches().len(), held(&after, 0)),
         (0, "jam".into())
@@ -196,7 +196,7 @@ async fn a_call_is_rejected_in_the_past_and_starts_no_branch() {
 #[tokio::test(start_paused = true)]
 async fn a_call_that_advances_the_clock_stops_at_its_answer() {
     let mut actor = TestActor::new(three_replicas());
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     let advancing_call = |action, level| ExternalCall {
         when_paused: PausedClockPolicy::Advance,
         ..call(0, "x", action, level)
@@ -273,7 +273,7 @@ async fn a_new_client_joins_with_its_first_call_and_a_rewind_removes_it() {
     assert_eq!(names(&actor).await, "you ada");
 
     actor
-        .request(LaboratoryRequest::Seek(RunPosition::default()))
+        .request(SessionRequest::Seek(RunPosition::default()))
         .await;
     assert_eq!(names(&actor).await, "you");
 }
@@ -304,7 +304,7 @@ async fn a_participant_who_reuses_a_name_becomes_a_new_client() {
 
     // Undo the second participant's two reads and join, and the first participant's leave.
     for _ in 0..4 {
-        actor.request(LaboratoryRequest::Undo).await;
+        actor.request(SessionRequest::Undo).await;
     }
     assert_ne!(client_id_of(&actor, 1).await, first);
 }
@@ -316,7 +316,7 @@ async fn a_running_script_refuses_calls_of_the_class_but_not_of_the_presenter() 
     let mut actor = TestActor::new(scripted(
         ["one", "two"].map(|text| StepAction::Say(text.into())),
     ));
-    actor.request(LaboratoryRequest::NextSentence).await;
+    actor.request(SessionRequest::NextSentence).await;
     for (caller, refusal) in [
         (
             CallerKind::Class(PhoneAccess::Offered),
@@ -349,7 +349,7 @@ fn a_participant_on_another_thread_finds_its_new_client_in_the_snapshot() {
     let asker = runtime();
     let (handle, task) = {
         let _here = cluster.enter();
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed: Seed(1),
             auto_pause: AutoPause::Never,
             clock: ClockState::Stopped,

@@ -1,11 +1,12 @@
 //! How virtual time follows wall time: arrivals, changed settings, pausing and speed.
 
-use laggard_live::{ClockState, LaboratoryRequest, Speed};
+use laggard_session::SessionRequest;
 use laggard_sim::{
     NodeId, SimDuration,
     action::Command,
     net::{LatencyDistribution, LinkChange, LinkSelector},
 };
+use laggard_view::{ClockState, Speed};
 
 use crate::actor::support::{
     TestActor, all_held, event_lines, held, latency, ms, three_replicas, wall_ms, write,
@@ -121,7 +122,7 @@ async fn virtual_time_does_not_pass_while_paused() {
     let mut actor = TestActor::new(three_replicas());
     actor.execute(write(0, "jam")).await;
     tokio::time::sleep(wall_ms(30)).await;
-    let paused = actor.request(LaboratoryRequest::Pause).await;
+    let paused = actor.request(SessionRequest::Pause).await;
     assert_eq!(
         (paused.clock.state, paused.view.position.time),
         (ClockState::Stopped, ms(30))
@@ -139,7 +140,7 @@ async fn virtual_time_does_not_pass_while_paused() {
         (ms(30), "jam fig tea".into())
     );
 
-    actor.request(LaboratoryRequest::Play).await;
+    actor.request(SessionRequest::Play).await;
     let arrived = actor.until(|snapshot| held(snapshot, 2) == "jam").await;
     assert_eq!(
         (actor.wall_millis(), arrived.view.position.time),
@@ -153,7 +154,7 @@ async fn a_change_of_speed_moves_an_arrival_only_in_wall_time() {
         let mut actor = TestActor::new(three_replicas());
         actor.execute(write(0, "jam")).await;
         tokio::time::sleep(wall_ms(40)).await;
-        let changed = actor.request(LaboratoryRequest::SetSpeed(speed)).await;
+        let changed = actor.request(SessionRequest::SetSpeed(speed)).await;
         assert_eq!(
             (changed.clock.speed, changed.view.position.time),
             (speed, ms(40))
@@ -171,16 +172,16 @@ async fn a_change_of_speed_moves_an_arrival_only_in_wall_time() {
 async fn speed_may_be_changed_while_paused() {
     let mut actor = TestActor::new(three_replicas());
     actor.execute(write(0, "jam")).await;
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     actor
-        .request(LaboratoryRequest::SetSpeed(Speed::NORMAL.slower()))
+        .request(SessionRequest::SetSpeed(Speed::NORMAL.slower()))
         .await;
     let still = actor.after(1_000).await;
     assert_eq!(
         (still.clock.state, still.view.position.time),
         (ClockState::Stopped, ms(0))
     );
-    actor.request(LaboratoryRequest::Play).await;
+    actor.request(SessionRequest::Play).await;
     actor.until(|snapshot| held(snapshot, 1) == "jam").await;
     assert_eq!(actor.wall_millis(), 1_160);
 }
@@ -191,7 +192,7 @@ async fn repeated_play_requests_change_nothing() {
     actor.execute(write(0, "jam")).await;
     for _ in 0..7 {
         tokio::time::sleep(wall_ms(10)).await;
-        actor.request(LaboratoryRequest::Play).await;
+        actor.request(SessionRequest::Play).await;
     }
     actor.until(|snapshot| held(snapshot, 1) == "jam").await;
     assert_eq!(actor.wall_millis(), 80);

@@ -2,11 +2,8 @@
 
 use std::sync::Arc;
 
-use laggard_live::{
-    AutoPause, ClockState, KeyAtReplica, LaboratoryRequest, Playhead, PlayheadCount, Snapshot,
-    Speed, StatusMessage,
-};
 use laggard_run::{CannotTravel, CommandSource};
+use laggard_session::{AutoPause, SessionRequest};
 use laggard_sim::{
     CommandError, KeyId, NodeId, RunPosition, Seed, SimTime,
     action::{
@@ -14,6 +11,9 @@ use laggard_sim::{
     },
     net::PartitionShape,
     scenario::Scenario,
+};
+use laggard_view::{
+    ClockState, KeyAtReplica, Playhead, PlayheadCount, Snapshot, Speed, StatusMessage,
 };
 
 use crate::actor::support::{
@@ -43,20 +43,15 @@ async fn stepping_goes_from_one_thing_to_see_to_the_next_and_stops_the_clock() {
     let mut actor = TestActor::new(three_replicas());
     actor.execute(write(0, "jam")).await;
     for expected in ["jam jam tea", "jam jam jam"] {
-        let stepped = actor.request(LaboratoryRequest::Step).await;
+        let stepped = actor.request(SessionRequest::Step).await;
         assert_eq!(
             (all_held(&stepped), stepped.view.position.time),
             (expected.into(), ms(80))
         );
         assert_eq!(stepped.clock.state, ClockState::Stopped);
     }
-    let step = actor
-        .request(LaboratoryRequest::Step)
-        .await
-        .view
-        .position
-        .step;
-    let back = actor.request(LaboratoryRequest::StepBack).await;
+    let step = actor.request(SessionRequest::Step).await.view.position.step;
+    let back = actor.request(SessionRequest::StepBack).await;
     assert_eq!(back.view.position.step, step - 1);
     assert_eq!(back.playhead.place, Playhead::InThePast);
 }
@@ -64,20 +59,20 @@ async fn stepping_goes_from_one_thing_to_see_to_the_next_and_stops_the_clock() {
 #[tokio::test(start_paused = true)]
 async fn stepping_back_ends_at_the_beginning_and_says_so() {
     let mut actor = after_a_write().await;
-    let mut back = actor.request(LaboratoryRequest::StepBack).await;
+    let mut back = actor.request(SessionRequest::StepBack).await;
     while back.view.position != RunPosition::default() {
-        back = actor.request(LaboratoryRequest::StepBack).await;
+        back = actor.request(SessionRequest::StepBack).await;
     }
     assert_eq!(all_held(&back), "tea tea tea");
     assert_eq!(back.session.notification.message, None);
 
-    let again = actor.request(LaboratoryRequest::StepBack).await;
+    let again = actor.request(SessionRequest::StepBack).await;
     assert_status!(
         again,
         StatusMessage::CannotTravel(CannotTravel::AtBeginning)
     );
 
-    actor.request(LaboratoryRequest::Play).await;
+    actor.request(SessionRequest::Play).await;
     let replayed = actor
         .until(|snapshot| all_held(snapshot) == "jam jam jam")
         .await;
@@ -94,7 +89,7 @@ async fn stepping_where_nothing_will_happen_goes_nowhere() {
         let mut actor = TestActor::new(scenario);
         actor.after(10_000).await;
         let before = actor.latest().view.position;
-        let stepped = actor.request(LaboratoryRequest::Step).await;
+        let stepped = actor.request(SessionRequest::Step).await;
         assert_eq!(stepped.view.position, before);
         assert_status!(
             stepped,
@@ -106,7 +101,7 @@ async fn stepping_where_nothing_will_happen_goes_nowhere() {
 #[tokio::test(start_paused = true)]
 async fn seeking_shows_the_moment_and_playing_goes_on_from_it() {
     let mut actor = after_a_write().await;
-    let past = actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
+    let past = actor.request(SessionRequest::SeekTime(ms(50))).await;
     assert_eq!(
         playback_state(&past),
         (ClockState::Stopped, Playhead::InThePast, ms(50))
@@ -115,7 +110,7 @@ async fn seeking_shows_the_moment_and_playing_goes_on_from_it() {
     assert_eq!(past.view.messages.len(), 2);
 
     let begin = actor
-        .request(LaboratoryRequest::Seek(RunPosition::default()))
+        .request(SessionRequest::Seek(RunPosition::default()))
         .await;
     assert_eq!(
         (all_held(&begin), begin.playhead.commands),
@@ -128,15 +123,15 @@ async fn seeking_shows_the_moment_and_playing_goes_on_from_it() {
         )
     );
 
-    let head = actor.request(LaboratoryRequest::ToEnd).await;
+    let head = actor.request(SessionRequest::ToEnd).await;
     assert_eq!(
         playback_state(&head),
         (ClockState::Stopped, Playhead::AtEnd, ms(1_000))
     );
 
-    actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
+    actor.request(SessionRequest::SeekTime(ms(50))).await;
     let played_at = actor.wall_millis();
-    actor.request(LaboratoryRequest::Play).await;
+    actor.request(SessionRequest::Play).await;
     actor.until(|snapshot| held(snapshot, 1) == "jam").await;
     assert_eq!(actor.wall_millis() - played_at, 30);
 }
@@ -145,7 +140,7 @@ async fn seeking_shows_the_moment_and_playing_goes_on_from_it() {
 async fn seeking_a_time_to_come_runs_there_at_once() {
     let mut actor = TestActor::new(three_replicas());
     actor.execute(write(0, "jam")).await;
-    let there = actor.request(LaboratoryRequest::SeekTime(ms(100))).await;
+    let there = actor.request(SessionRequest::SeekTime(ms(100))).await;
     assert_eq!(
         playback_state(&there),
         (ClockState::Stopped, Playhead::AtEnd, ms(100))
@@ -160,19 +155,19 @@ async fn seeking_a_time_to_come_runs_there_at_once() {
 async fn a_seek_without_end_is_done_in_slices_and_can_be_stopped() {
     let mut actor = TestActor::new(gossiping());
     let far = actor
-        .request(LaboratoryRequest::SeekTime(SimTime(u64::MAX)))
+        .request(SessionRequest::SeekTime(SimTime(u64::MAX)))
         .await;
     assert!(far.view.position.step <= 20_000);
     assert!(
         actor.next().await.view.position.step > far.view.position.step,
         "it goes on by itself"
     );
-    let stopped = actor.request(LaboratoryRequest::Pause).await;
+    let stopped = actor.request(SessionRequest::Pause).await;
     assert!(stopped.view.position.step <= 80_000);
     assert_eq!(actor.published_in(wall_ms(1_000)).await, 0);
     let head = stopped.view.position;
     let beyond = actor
-        .request(LaboratoryRequest::Seek(RunPosition {
+        .request(SessionRequest::Seek(RunPosition {
             step: u64::MAX,
             time: SimTime(u64::MAX),
         }))
@@ -183,7 +178,7 @@ async fn a_seek_without_end_is_done_in_slices_and_can_be_stopped() {
 #[tokio::test(start_paused = true)]
 async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
     let mut actor = after_a_write().await;
-    let undone = actor.request(LaboratoryRequest::Undo).await;
+    let undone = actor.request(SessionRequest::Undo).await;
     assert_eq!(
         playback_state(&undone),
         (ClockState::Running, Playhead::AtEnd, ms(1_000))
@@ -195,7 +190,7 @@ async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
     assert_status!(undone, StatusMessage::Undone(_));
     assert!(undone.run().can_redo());
 
-    let redone = actor.request(LaboratoryRequest::Redo).await;
+    let redone = actor.request(SessionRequest::Redo).await;
     assert_eq!(
         (all_held(&redone), redone.view.position.time),
         ("jam jam jam".into(), ms(1_000))
@@ -205,15 +200,12 @@ async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
     let number = redone.session.notification.number;
     for (request, message) in [
         (
-            LaboratoryRequest::Redo,
+            SessionRequest::Redo,
             StatusMessage::CannotTravel(CannotTravel::NothingToRedo),
         ),
+        (SessionRequest::Undo, StatusMessage::Undone("write".into())),
         (
-            LaboratoryRequest::Undo,
-            StatusMessage::Undone("write".into()),
-        ),
-        (
-            LaboratoryRequest::Undo,
+            SessionRequest::Undo,
             StatusMessage::CannotTravel(CannotTravel::NothingToUndo),
         ),
     ] {
@@ -229,7 +221,7 @@ async fn undo_removes_the_messages_in_flight() {
     actor.execute(write(0, "jam")).await;
     let flying = actor.after(40).await;
     assert_eq!(flying.view.messages.len(), 2);
-    let undone = actor.request(LaboratoryRequest::Undo).await;
+    let undone = actor.request(SessionRequest::Undo).await;
     assert_eq!(
         (undone.view.messages.len(), undone.view.position.time),
         (0, ms(40))
@@ -240,7 +232,7 @@ async fn undo_removes_the_messages_in_flight() {
 #[tokio::test(start_paused = true)]
 async fn a_command_in_the_past_starts_a_branch_and_says_so() {
     let mut actor = after_a_write().await;
-    actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
+    actor.request(SessionRequest::SeekTime(ms(50))).await;
     let branched = actor.execute(write(2, "fig")).await;
     assert_status!(branched, StatusMessage::NewBranch);
     assert_eq!(
@@ -267,7 +259,7 @@ async fn every_branch_is_announced_however_many_there_are() {
     let mut actor = after_a_write().await;
     for _ in 0..70 {
         let before = actor
-            .request(LaboratoryRequest::Seek(RunPosition {
+            .request(SessionRequest::Seek(RunPosition {
                 step: 1,
                 time: ms(50),
             }))
@@ -286,8 +278,8 @@ async fn every_branch_is_announced_however_many_there_are() {
 #[tokio::test(start_paused = true)]
 async fn an_undo_in_the_past_says_that_the_future_is_kept() {
     let mut actor = after_a_write().await;
-    actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
-    let undone = actor.request(LaboratoryRequest::Undo).await;
+    actor.request(SessionRequest::SeekTime(ms(50))).await;
+    let undone = actor.request(SessionRequest::Undo).await;
     assert_status!(undone, StatusMessage::UndoneInThePast(_));
     assert_eq!(
         (all_held(&undone), undone.run().branches().len()),
@@ -298,22 +290,22 @@ async fn an_undo_in_the_past_says_that_the_future_is_kept() {
 #[tokio::test(start_paused = true)]
 async fn a_switch_of_branches_brings_the_other_ones_events() {
     let mut actor = TestActor::new(three_replicas());
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     let jam = actor.execute(write(0, "jam")).await;
-    actor.request(LaboratoryRequest::StepBack).await;
+    actor.request(SessionRequest::StepBack).await;
     let fig = actor.execute(write(2, "fig")).await;
     assert_eq!(
         jam.view.position, fig.view.position,
         "the same step, after as many commands"
     );
     assert_eq!(event_lines(&fig), ["0s You wrote x = \"fig\" (v2) at n3"]);
-    let switched = actor.request(LaboratoryRequest::Switch(0)).await;
+    let switched = actor.request(SessionRequest::Switch(0)).await;
     assert_eq!(
         event_lines(&switched),
         ["0s You wrote x = \"jam\" (v2) at n1"]
     );
     assert_eq!(all_held(&switched), "jam tea tea");
-    let gone = actor.request(LaboratoryRequest::Switch(7)).await;
+    let gone = actor.request(SessionRequest::Switch(7)).await;
     assert_status!(
         gone,
         StatusMessage::CannotTravel(CannotTravel::NoSuchBranch)
@@ -323,9 +315,9 @@ async fn a_switch_of_branches_brings_the_other_ones_events() {
 #[tokio::test(start_paused = true)]
 async fn an_undo_directly_followed_by_a_command_shows_the_new_events() {
     let mut actor = TestActor::new(three_replicas());
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     actor.execute(write(0, "jam")).await;
-    actor.send(LaboratoryRequest::Undo);
+    actor.send(SessionRequest::Undo);
     let fig = actor.execute(write(0, "fig")).await;
     assert_eq!(event_lines(&fig), ["0s You wrote x = \"fig\" (v2) at n1"]);
 }
@@ -354,7 +346,7 @@ async fn a_refused_command_changes_nothing_and_says_why() {
         ),
     ];
     for (command, why) in refusals {
-        let before = actor.request(LaboratoryRequest::Frame).await;
+        let before = actor.request(SessionRequest::Frame).await;
         let after = actor.execute(command).await;
         assert_eq!(
             after.session.notification.message,
@@ -369,7 +361,7 @@ async fn a_refused_command_changes_nothing_and_says_why() {
         assert!(Arc::ptr_eq(&after.recent.events, &before.recent.events));
     }
 
-    actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
+    actor.request(SessionRequest::SeekTime(ms(50))).await;
     let refused = actor.execute(Command::Heal(HealTarget::All)).await;
     assert_eq!(
         (refused.run().branches().len(), refused.playhead.place),
@@ -380,12 +372,12 @@ async fn a_refused_command_changes_nothing_and_says_why() {
 #[tokio::test(start_paused = true)]
 async fn a_key_in_focus_may_be_undone() {
     let mut actor = after_a_write().await;
-    actor.send(LaboratoryRequest::Execute(
+    actor.send(SessionRequest::Execute(
         vec![Command::AddKey("y".into())],
         CommandSource::Program,
     ));
     let focused = actor
-        .request(LaboratoryRequest::Explain(Some(KeyAtReplica {
+        .request(SessionRequest::Explain(Some(KeyAtReplica {
             node: NodeId(2),
             key: KeyId(1),
         })))
@@ -398,14 +390,14 @@ async fn a_key_in_focus_may_be_undone() {
     assert!(!focused.diagnosis.explanation.lines.is_empty());
 
     let undone = actor
-        .request(LaboratoryRequest::Undo)
+        .request(SessionRequest::Undo)
         .await
         .with_focus(KeyId(1));
     assert_eq!(undone.focus.key, KeyId(0), "the preset's key in its place");
     assert!(undone.diagnosis.explanation.lines.is_empty());
     assert_eq!(
         actor
-            .request(LaboratoryRequest::Redo)
+            .request(SessionRequest::Redo)
             .await
             .with_focus(KeyId(1))
             .focus
@@ -414,7 +406,7 @@ async fn a_key_in_focus_may_be_undone() {
     );
     assert_eq!(
         actor
-            .request(LaboratoryRequest::SeekTime(ms(50)))
+            .request(SessionRequest::SeekTime(ms(50)))
             .await
             .with_focus(KeyId(1))
             .focus
@@ -433,7 +425,7 @@ async fn the_snapshot_explains_the_requested_replica() {
     let mut actor = TestActor::new(three_replicas());
     actor.execute(write(0, "jam")).await;
     let behind = actor
-        .request(LaboratoryRequest::Explain(Some(KeyAtReplica {
+        .request(SessionRequest::Explain(Some(KeyAtReplica {
             node: NodeId(2),
             key: KeyId(0),
         })))
@@ -460,7 +452,7 @@ async fn the_snapshot_explains_the_requested_replica() {
     );
     assert!(
         actor
-            .request(LaboratoryRequest::Explain(Some(KeyAtReplica {
+            .request(SessionRequest::Explain(Some(KeyAtReplica {
                 node: NodeId(3),
                 key: KeyId(0)
             })))
@@ -472,7 +464,7 @@ async fn the_snapshot_explains_the_requested_replica() {
     );
     assert!(
         actor
-            .request(LaboratoryRequest::Explain(None))
+            .request(SessionRequest::Explain(None))
             .await
             .diagnosis
             .explanation
@@ -485,13 +477,13 @@ async fn the_snapshot_explains_the_requested_replica() {
 async fn loading_begins_anew() {
     let mut actor = after_a_write().await;
     actor
-        .request(LaboratoryRequest::SetSpeed(Speed::NORMAL.slower()))
+        .request(SessionRequest::SetSpeed(Speed::NORMAL.slower()))
         .await;
-    let before = actor.request(LaboratoryRequest::StepBack).await;
+    let before = actor.request(SessionRequest::StepBack).await;
     let mut other = Scenario::with_replicas(2);
     other.title = "Two".into();
     let loaded = actor
-        .request(LaboratoryRequest::Load(Arc::new(other), Seed(7)))
+        .request(SessionRequest::Load(Arc::new(other), Seed(7)))
         .await;
     assert_eq!((&*loaded.scenario.title, loaded.seed), ("Two", Seed(7)));
     assert_eq!(
@@ -537,10 +529,10 @@ async fn each_stale_read_stops_the_clock_once() {
     assert_eq!(stopped.clock.state, ClockState::Stopped);
     assert_eq!(actor.published_in(wall_ms(5_000)).await, 0);
 
-    actor.request(LaboratoryRequest::Play).await;
+    actor.request(SessionRequest::Play).await;
     assert!(
         actor
-            .request(LaboratoryRequest::Frame)
+            .request(SessionRequest::Frame)
             .await
             .clock
             .is_running()
@@ -548,11 +540,11 @@ async fn each_stale_read_stops_the_clock_once() {
     let second = actor.execute(read(1)).await;
     assert_eq!(second.clock.state, ClockState::Stopped);
 
-    actor.request(LaboratoryRequest::Play).await;
-    actor.request(LaboratoryRequest::Undo).await;
+    actor.request(SessionRequest::Play).await;
+    actor.request(SessionRequest::Undo).await;
     assert!(
         actor
-            .request(LaboratoryRequest::Frame)
+            .request(SessionRequest::Frame)
             .await
             .clock
             .is_running(),
@@ -600,7 +592,7 @@ async fn whether_a_stale_read_stops_the_clock_stays_as_it_was_chosen() {
                 "{choice:?}"
             );
             actor
-                .request(LaboratoryRequest::Load(Arc::new(three_replicas()), Seed(1)))
+                .request(SessionRequest::Load(Arc::new(three_replicas()), Seed(1)))
                 .await;
         }
     }

@@ -2,8 +2,8 @@
 
 use std::{sync::Arc, time::Duration};
 
-use laggard_live::{ClockState, KeyAtReplica, LaboratoryRequest, Speed};
 use laggard_run::{CommandSource, Timeline};
+use laggard_session::SessionRequest;
 use laggard_sim::{
     KeyId, NodeId, Probability, Seed, SimDuration,
     action::{Command, HealTarget, NodeFault},
@@ -11,6 +11,7 @@ use laggard_sim::{
     scenario::{Scenario, WorkloadSpec},
 };
 use laggard_testkit::UnlessHalted as _;
+use laggard_view::{ClockState, KeyAtReplica, Speed};
 
 use crate::actor::support::{
     TestActor, X, all_held, event_lines, gossiping, ms, three_replicas, wall_ms, write,
@@ -22,7 +23,7 @@ const AN_HOUR: Duration = Duration::from_secs(3_600);
 async fn nothing_is_published_while_paused() {
     let mut actor = TestActor::new(gossiping());
     actor.execute(write(0, "jam")).await;
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     assert_eq!(actor.published_in(AN_HOUR).await, 0);
 }
 
@@ -112,7 +113,7 @@ async fn gossip_among_equal_replicas_is_not_shown_when_a_partition_drops_it() {
         .await;
     actor.published_in(Duration::from_secs(1)).await;
     assert_eq!(actor.published_in(AN_HOUR).await, 0);
-    let later = actor.request(LaboratoryRequest::Frame).await;
+    let later = actor.request(SessionRequest::Frame).await;
     assert!(
         later.view.partitions[0].dropped > 7_000,
         "it is counted all the same"
@@ -143,9 +144,9 @@ async fn an_overloaded_actor_pauses_within_one_slice() {
     }
     assert_eq!(speed.to_string(), "×1000");
 
-    actor.request(LaboratoryRequest::SetSpeed(speed)).await;
+    actor.request(SessionRequest::SetSpeed(speed)).await;
     tokio::time::advance(wall_ms(500)).await;
-    let behind = actor.request(LaboratoryRequest::Frame).await;
+    let behind = actor.request(SessionRequest::Frame).await;
     assert!(
         behind.view.position.time < ms(100_000),
         "five hundred seconds are due"
@@ -160,7 +161,7 @@ async fn an_overloaded_actor_pauses_within_one_slice() {
     );
 
     let slice = 20_000;
-    let paused = actor.request(LaboratoryRequest::Pause).await;
+    let paused = actor.request(SessionRequest::Pause).await;
     assert_eq!(
         (paused.clock.state, paused.clock.actual_speed),
         (ClockState::Stopped, None)
@@ -168,7 +169,7 @@ async fn an_overloaded_actor_pauses_within_one_slice() {
     assert!(paused.view.position.step <= behind.view.position.step + slice);
 
     tokio::time::advance(wall_ms(1_000)).await;
-    let later = actor.request(LaboratoryRequest::Frame).await;
+    let later = actor.request(SessionRequest::Frame).await;
     assert_eq!(
         later.view.position, paused.view.position,
         "the actor does not catch up while paused"
@@ -208,43 +209,43 @@ async fn session_snapshots() -> Vec<String> {
     let requests = [
         (
             0,
-            LaboratoryRequest::Execute(vec![write(0, "jam")], CommandSource::Key("w".into())),
+            SessionRequest::Execute(vec![write(0, "jam")], CommandSource::Key("w".into())),
         ),
         (
             33,
-            LaboratoryRequest::Execute(
+            SessionRequest::Execute(
                 vec![Command::Fault(NodeFault::Crash, NodeId(1))],
                 CommandSource::Key("c".into()),
             ),
         ),
-        (900, LaboratoryRequest::SetSpeed(Speed::NORMAL.faster())),
+        (900, SessionRequest::SetSpeed(Speed::NORMAL.faster())),
         (
             41,
-            LaboratoryRequest::Execute(vec![write(2, "fig")], CommandSource::Program),
+            SessionRequest::Execute(vec![write(2, "fig")], CommandSource::Program),
         ),
-        (700, LaboratoryRequest::Undo),
+        (700, SessionRequest::Undo),
         (
             5,
-            LaboratoryRequest::Execute(
+            SessionRequest::Execute(
                 vec![Command::Fault(NodeFault::Restart, NodeId(1))],
                 CommandSource::Program,
             ),
         ),
-        (3_000, LaboratoryRequest::StepBack),
+        (3_000, SessionRequest::StepBack),
         (
             10,
-            LaboratoryRequest::Explain(Some(KeyAtReplica {
+            SessionRequest::Explain(Some(KeyAtReplica {
                 node: NodeId(2),
                 key: KeyId(0),
             })),
         ),
         (
             10,
-            LaboratoryRequest::Execute(vec![write(1, "egg")], CommandSource::Program),
+            SessionRequest::Execute(vec![write(1, "egg")], CommandSource::Program),
         ),
-        (10, LaboratoryRequest::Play),
-        (90_000, LaboratoryRequest::Switch(0)),
-        (0, LaboratoryRequest::Frame),
+        (10, SessionRequest::Play),
+        (90_000, SessionRequest::Switch(0)),
+        (0, SessionRequest::Frame),
     ];
     for (millis, request) in requests {
         tokio::time::sleep(wall_ms(millis)).await;

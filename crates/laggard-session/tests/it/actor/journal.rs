@@ -8,17 +8,18 @@ use std::{
     sync::Arc,
 };
 
-use laggard_live::{
-    CallError, CallerKind, ExternalCall, GoalAttempt, JournalFolder, LaboratoryRequest as Request,
-    PausedClockPolicy, Snapshot, StatusMessage, class::participants::Classroom, encode_session,
-};
 use laggard_run::{CommandSource, script::LessonPrompt};
+use laggard_session::{
+    CallerKind, ExternalCall, JournalFolder, PausedClockPolicy, SessionRequest as Request,
+    class::participants::Classroom, encode_session,
+};
 use laggard_sim::{
     NodeId,
     action::{CausalContext, ClientSpec, KeyOperation},
     data::Value,
 };
 use laggard_testkit::{TestRng, built_in, lesson_names, sample, seeds};
+use laggard_view::{CallError, GoalAttempt, Snapshot, StatusMessage};
 use rand::{RngExt as _, SeedableRng as _};
 
 use crate::actor::support::{TestActor, latency, read, write};

@@ -2,14 +2,11 @@
 
 use std::sync::Arc;
 
-use laggard_live::{
-    AutoPause, ClaimResult, ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest,
-    PlayheadCount, Snapshot, Speed, StatusMessage,
-};
 use laggard_run::{
     CommandSource,
     script::{LessonPrompt, StepPart},
 };
+use laggard_session::{AutoPause, LiveSession, SessionOptions, SessionRequest};
 use laggard_sim::{
     CommandError, KeyId, NodeId, RunPosition, SimDuration,
     action::{
@@ -21,6 +18,7 @@ use laggard_sim::{
     scenario::{PredictionChoice, StepAction, StepTiming},
 };
 use laggard_testkit::built_in;
+use laggard_view::{ClaimResult, ClockState, PlayheadCount, Snapshot, Speed, StatusMessage};
 
 use crate::actor::support::{TestActor, X, all_held, ms, read, scripted, submit, wall_ms, write};
 
@@ -39,7 +37,7 @@ fn until(condition: Condition) -> StepAction {
 }
 
 async fn next_step(actor: &mut TestActor) -> Arc<Snapshot> {
-    actor.request(LaboratoryRequest::NextStep).await
+    actor.request(SessionRequest::NextStep).await
 }
 
 /// Returns the index and the description of the script's next step.
@@ -74,7 +72,7 @@ fn a_lesson() -> TestActor {
 #[tokio::test(start_paused = true)]
 async fn a_script_is_performed_step_by_step() {
     let mut actor = a_lesson();
-    let first = actor.request(LaboratoryRequest::Pause).await;
+    let first = actor.request(SessionRequest::Pause).await;
     assert_eq!(upcoming_step(&first), (0, Some("write")));
 
     let wrote = next_step(&mut actor).await;
@@ -268,7 +266,7 @@ async fn repeated_requests_neither_skip_a_step_nor_start_the_clock() {
         until(CONVERGED),
         StepAction::Say("So.".into()),
     ]));
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     next_step(&mut actor).await;
     next_step(&mut actor).await;
     tokio::time::sleep(wall_ms(10)).await;
@@ -291,7 +289,7 @@ async fn a_pause_in_the_middle_of_a_step_holds_and_the_step_goes_on_when_asked()
     next_step(&mut actor).await;
     next_step(&mut actor).await;
     tokio::time::sleep(wall_ms(10)).await;
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     assert_eq!(actor.published_in(wall_ms(60_000)).await, 0);
     next_step(&mut actor).await;
     let done = actor.until(|snapshot| snapshot.script.next == 2).await;
@@ -305,16 +303,16 @@ async fn a_pause_in_the_middle_of_a_step_holds_and_the_step_goes_on_when_asked()
 #[tokio::test(start_paused = true)]
 async fn no_request_during_a_step_breaks_the_script() {
     let interruptions = [
-        LaboratoryRequest::Undo,
-        LaboratoryRequest::StepBack,
-        LaboratoryRequest::Step,
-        LaboratoryRequest::SeekTime(ms(0)),
-        LaboratoryRequest::ToEnd,
-        LaboratoryRequest::RunUntil(Condition::InFlight(CountRange::ZERO), KeyId(0)),
-        LaboratoryRequest::Execute(vec![write(1, "egg"), read(2)], CommandSource::Program),
-        LaboratoryRequest::Redo,
-        LaboratoryRequest::Switch(0),
-        LaboratoryRequest::SetSpeed(Speed::NORMAL.faster()),
+        SessionRequest::Undo,
+        SessionRequest::StepBack,
+        SessionRequest::Step,
+        SessionRequest::SeekTime(ms(0)),
+        SessionRequest::ToEnd,
+        SessionRequest::RunUntil(Condition::InFlight(CountRange::ZERO), KeyId(0)),
+        SessionRequest::Execute(vec![write(1, "egg"), read(2)], CommandSource::Program),
+        SessionRequest::Redo,
+        SessionRequest::Switch(0),
+        SessionRequest::SetSpeed(Speed::NORMAL.faster()),
     ];
     let holds_fig = ReplicaCondition::Holds(Value::text("fig"));
     for interruption in interruptions {
@@ -362,7 +360,7 @@ async fn a_step_performed_in_the_past_says_that_a_branch_starts() {
     ]));
     next_step(&mut actor).await;
     actor.after(1_000).await;
-    actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
+    actor.request(SessionRequest::SeekTime(ms(50))).await;
     let branched = next_step(&mut actor).await;
     assert_eq!(branched.run().branches().len(), 1);
     assert_status!(branched, StatusMessage::NewBranch);
@@ -398,7 +396,7 @@ async fn a_step_waits_until_its_client_is_free() {
 
     let claim = Condition::LastRead(ReadCondition::Stale(CountRange::ZERO));
     let already = actor
-        .request(LaboratoryRequest::RunUntil(claim, KeyId(0)))
+        .request(SessionRequest::RunUntil(claim, KeyId(0)))
         .await;
     assert_status!(already, StatusMessage::Already(_));
 }
@@ -426,7 +424,7 @@ async fn a_sentence_stops_the_clock_and_goes_when_anything_changes() {
 
     let mut actor = TestActor::new(scenario());
     next_step(&mut actor).await;
-    actor.request(LaboratoryRequest::Play).await;
+    actor.request(SessionRequest::Play).await;
     assert_eq!(
         actor.after(500).await.script.said,
         None,
@@ -447,11 +445,11 @@ async fn a_long_pause_in_a_script_takes_little_wall_time() {
         StepAction::Pause(SimDuration::secs(3_600)),
         read_step(2, None, "jam"),
     ]));
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     next_step(&mut actor).await;
     next_step(&mut actor).await;
     tokio::time::sleep(wall_ms(1_000)).await;
-    let passed = actor.request(LaboratoryRequest::Pause).await;
+    let passed = actor.request(SessionRequest::Pause).await;
     assert_eq!(
         (passed.script.next, passed.view.position.time),
         (2, ms(3_600_000))
@@ -475,11 +473,11 @@ async fn the_script_goes_from_sentence_to_sentence_and_back() {
     ]);
     let mut actor = TestActor::new(scenario);
     assert_eq!(
-        sentence_of(&*actor.request(LaboratoryRequest::NextSentence).await),
+        sentence_of(&*actor.request(SessionRequest::NextSentence).await),
         Some("All hold tea.")
     );
 
-    let wrote = actor.request(LaboratoryRequest::NextSentence).await;
+    let wrote = actor.request(SessionRequest::NextSentence).await;
     assert_eq!(
         (wrote.clock.state, all_held(&wrote)),
         (ClockState::Running, "jam tea tea".into()),
@@ -493,7 +491,7 @@ async fn the_script_goes_from_sentence_to_sentence_and_back() {
     );
 
     let began = actor.wall_millis();
-    actor.request(LaboratoryRequest::NextSentence).await;
+    actor.request(SessionRequest::NextSentence).await;
     let shown = actor.until(|snapshot| snapshot.script.said.is_some()).await;
     assert!(
         actor.wall_millis() - began < 1_000,
@@ -515,32 +513,32 @@ async fn the_script_goes_from_sentence_to_sentence_and_back() {
         )
     );
 
-    let back = actor.request(LaboratoryRequest::PreviousSentence).await;
+    let back = actor.request(SessionRequest::PreviousSentence).await;
     assert_eq!(
         (sentence_of(&back), all_held(&back)),
         (Some("All hold tea."), "tea tea tea".into())
     );
     assert_eq!(
-        sentence_of(&*actor.request(LaboratoryRequest::NextSentence).await),
+        sentence_of(&*actor.request(SessionRequest::NextSentence).await),
         Some("All hold jam."),
         "the same sentence is shown again"
     );
     assert_eq!(
-        all_held(&*actor.request(LaboratoryRequest::NextSentence).await),
+        all_held(&*actor.request(SessionRequest::NextSentence).await),
         "jam egg jam",
         "to the end of the script"
     );
     assert_status!(
-        actor.request(LaboratoryRequest::NextSentence).await,
+        actor.request(SessionRequest::NextSentence).await,
         StatusMessage::ScriptOver
     );
 }
 
-/// Handles `request` to completion, and returns the laboratory's position in the lesson afterwards.
-fn position_after(laboratory: &mut Laboratory, request: LaboratoryRequest) -> LessonPosition {
-    drop(laboratory.handle(request));
-    drop(laboratory.run_to_completion(1_000, usize::MAX, |_| ()));
-    let snapshot = laboratory.snapshot();
+/// Handles `request` to completion, and returns the session's position in the lesson afterwards.
+fn position_after(live: &mut LiveSession, request: SessionRequest) -> LessonPosition {
+    drop(live.handle(request));
+    drop(live.run_to_completion(1_000, usize::MAX, |_| ()));
+    let snapshot = live.snapshot();
     LessonPosition {
         next_step: snapshot.script.next,
         run_position: snapshot.view.position,
@@ -559,33 +557,33 @@ struct LessonPosition {
 fn a_resumed_lesson_equals_an_uninterrupted_one() {
     for name in laggard_testkit::sample(laggard_testkit::lesson_names(), 5) {
         let scenario = Arc::new(built_in(name));
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed: scenario.seed,
             auto_pause: AutoPause::Reads,
             clock: ClockState::Running,
         };
-        let fresh = || Laboratory::new(Arc::clone(&scenario), start);
+        let fresh = || LiveSession::new(Arc::clone(&scenario), start);
         let mut played = fresh();
         let mut sentences = 0;
         while played.snapshot().script.next < scenario.script.len() {
-            let position = position_after(&mut played, LaboratoryRequest::NextSentence);
+            let position = position_after(&mut played, SessionRequest::NextSentence);
             let mut resumed = fresh();
             assert_eq!(
                 position_after(
                     &mut resumed,
-                    LaboratoryRequest::RunScriptTo(position.next_step)
+                    SessionRequest::RunScriptTo(position.next_step)
                 ),
                 position,
                 "{name}"
             );
-            let before = position_after(&mut played, LaboratoryRequest::PreviousSentence);
+            let before = position_after(&mut played, SessionRequest::PreviousSentence);
             assert_eq!(
-                position_after(&mut resumed, LaboratoryRequest::PreviousSentence),
+                position_after(&mut resumed, SessionRequest::PreviousSentence),
                 before,
                 "{name}: one goes back, too"
             );
             assert_eq!(
-                position_after(&mut played, LaboratoryRequest::NextSentence),
+                position_after(&mut played, SessionRequest::NextSentence),
                 position,
                 "{name}"
             );

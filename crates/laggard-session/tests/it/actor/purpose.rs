@@ -1,7 +1,7 @@
 //! Running until a condition holds. The condition is reached, times out, holds already, or can
 //! never hold.
 
-use laggard_live::{AutoPause, ClockState, LaboratoryRequest, Playhead, Snapshot, StatusMessage};
+use laggard_session::{AutoPause, SessionRequest};
 use laggard_sim::{
     KeyId, NodeId, Probability, SimDuration,
     action::{
@@ -11,6 +11,7 @@ use laggard_sim::{
     data::Value,
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
+use laggard_view::{ClockState, Playhead, Snapshot, StatusMessage};
 
 use crate::actor::support::{
     TestActor, X, all_held, gossiping, ms, read, three_replicas, wall_ms, write,
@@ -29,9 +30,9 @@ fn isolate(node: u16) -> Command {
 async fn a_run_ends_at_the_very_event_that_fulfils_it() {
     let mut actor = TestActor::new(three_replicas());
     actor.execute(write(0, "jam")).await;
-    actor.request(LaboratoryRequest::Pause).await;
+    actor.request(SessionRequest::Pause).await;
     let running = actor
-        .request(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))
+        .request(SessionRequest::RunUntil(CONVERGED, KeyId(0)))
         .await;
     assert_eq!(
         (running.clock.state, running.clock.run_until.as_deref()),
@@ -51,7 +52,7 @@ async fn a_run_ends_at_the_very_event_that_fulfils_it() {
     assert_eq!(actor.published_in(wall_ms(9_000)).await, 0);
 
     let never = actor
-        .request(LaboratoryRequest::RunUntil(first, KeyId(0)))
+        .request(SessionRequest::RunUntil(first, KeyId(0)))
         .await;
     assert_eq!(
         never.clock.state,
@@ -71,7 +72,7 @@ async fn a_run_for_time_ends_on_time_though_nothing_happens() {
         SimDuration::secs(70),
     )))));
     actor
-        .request(LaboratoryRequest::RunUntil(until, KeyId(0)))
+        .request(SessionRequest::RunUntil(until, KeyId(0)))
         .await;
     let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::NotReached(_), Stopped);
@@ -85,7 +86,7 @@ async fn a_run_for_time_ends_on_time_though_nothing_happens() {
 async fn a_condition_that_holds_already_starts_no_run() {
     let mut actor = TestActor::new(three_replicas());
     let already = actor
-        .request(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))
+        .request(SessionRequest::RunUntil(CONVERGED, KeyId(0)))
         .await;
     assert_status!(already, StatusMessage::Already(_), Running);
     assert!(already.clock.run_until.is_none());
@@ -104,7 +105,7 @@ fn suggested_commands(snapshot: &Snapshot) -> &[Command] {
 /// Asserts that a run until convergence is refused at once, with these suggested commands.
 async fn assert_never_converges(mut actor: TestActor, expected: &[Command]) {
     let never = actor
-        .request(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))
+        .request(SessionRequest::RunUntil(CONVERGED, KeyId(0)))
         .await;
     assert_eq!(
         (suggested_commands(&never), never.clock.state),
@@ -185,9 +186,7 @@ async fn impossible_convergence_is_reported_at_once_with_a_fix() {
 async fn a_run_until_convergence_ends_when_that_becomes_impossible_and_the_clock_goes_on() {
     let mut actor = TestActor::new(three_replicas());
     actor.execute(write(0, "jam")).await;
-    actor
-        .request(LaboratoryRequest::RunThrough(CONVERGED))
-        .await;
+    actor.request(SessionRequest::RunThrough(CONVERGED)).await;
     tokio::time::sleep(wall_ms(30)).await;
     let partitioned = actor.execute(isolate(2)).await;
     assert_eq!(
@@ -210,7 +209,7 @@ async fn a_run_until_convergence_ends_when_that_becomes_impossible_and_the_clock
     actor.execute(Command::Set(gossip)).await;
     actor.execute(Command::Heal(HealTarget::All)).await;
     actor
-        .request(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))
+        .request(SessionRequest::RunUntil(CONVERGED, KeyId(0)))
         .await;
     let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::Reached(_));
@@ -223,23 +222,23 @@ async fn other_requests_may_come_during_a_run() {
     let condition = Condition::StaleReads(CountRange::at_least(1));
     actor.execute(write(0, "jam")).await;
     actor
-        .request(LaboratoryRequest::RunUntil(condition, KeyId(0)))
+        .request(SessionRequest::RunUntil(condition, KeyId(0)))
         .await;
-    let paused = actor.request(LaboratoryRequest::Pause).await;
+    let paused = actor.request(SessionRequest::Pause).await;
     assert!(
         paused.clock.run_until.is_some(),
         "a pause keeps the condition"
     );
     assert_eq!(actor.published_in(wall_ms(120_000)).await, 0);
 
-    actor.request(LaboratoryRequest::Play).await;
+    actor.request(SessionRequest::Play).await;
     let end = actor.execute(read(2)).await;
     assert_status!(end, StatusMessage::Reached(_), Stopped);
 
     actor
-        .request(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))
+        .request(SessionRequest::RunUntil(CONVERGED, KeyId(0)))
         .await;
-    let back = actor.request(LaboratoryRequest::StepBack).await;
+    let back = actor.request(SessionRequest::StepBack).await;
     assert_eq!(
         (back.clock.run_until.as_deref(), back.playhead.place),
         (None, Playhead::InThePast),
@@ -253,9 +252,9 @@ async fn a_run_in_the_past_goes_through_what_was_done_then() {
     actor.after(1_000).await;
     actor.execute(write(0, "jam")).await;
     actor.after(1_000).await;
-    actor.request(LaboratoryRequest::SeekTime(ms(500))).await;
+    actor.request(SessionRequest::SeekTime(ms(500))).await;
     actor
-        .request(LaboratoryRequest::RunUntil(Condition::Diverged, KeyId(0)))
+        .request(SessionRequest::RunUntil(Condition::Diverged, KeyId(0)))
         .await;
     let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::Reached(_), Stopped);
@@ -270,7 +269,7 @@ async fn a_run_that_a_stale_read_fulfils_ends_there() {
     let mut actor = TestActor::with(three_replicas(), AutoPause::Reads);
     actor.execute(write(0, "jam")).await;
     actor
-        .request(LaboratoryRequest::RunUntil(
+        .request(SessionRequest::RunUntil(
             Condition::StaleReads(CountRange::exactly(1)),
             KeyId(0),
         ))
@@ -295,7 +294,7 @@ async fn gossip_enabled_later_makes_convergence_possible() {
         .execute(Command::Set(SettingChange::AntiEntropy(Some(gossip))))
         .await;
     actor
-        .request(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))
+        .request(SessionRequest::RunUntil(CONVERGED, KeyId(0)))
         .await;
     let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::Reached(_));
@@ -309,7 +308,7 @@ async fn a_command_does_not_hide_a_condition_that_was_just_reached() {
     actor.execute(Command::SetLink { scope, change }).await;
     actor.execute(write(0, "jam")).await;
     actor
-        .request(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))
+        .request(SessionRequest::RunUntil(CONVERGED, KeyId(0)))
         .await;
     tokio::time::sleep(wall_ms(83)).await;
     assert_eq!(
@@ -327,13 +326,11 @@ async fn a_command_does_not_hide_a_condition_that_was_just_reached() {
 
 #[tokio::test(start_paused = true)]
 async fn a_run_through_leaves_the_clock_running() {
-    for choice in [LaboratoryRequest::Play, LaboratoryRequest::Pause] {
+    for choice in [SessionRequest::Play, SessionRequest::Pause] {
         let mut actor = TestActor::new(three_replicas());
         actor.execute(write(0, "jam")).await;
         actor.request(choice).await;
-        actor
-            .request(LaboratoryRequest::RunThrough(CONVERGED))
-            .await;
+        actor.request(SessionRequest::RunThrough(CONVERGED)).await;
         let reached = actor.until_wait_ends().await;
         assert_status!(reached, StatusMessage::Reached(_), Running);
     }
@@ -346,9 +343,7 @@ async fn a_run_through_leaves_the_clock_running() {
         "a stale read"
     );
 
-    actor
-        .request(LaboratoryRequest::RunThrough(CONVERGED))
-        .await;
+    actor.request(SessionRequest::RunThrough(CONVERGED)).await;
     let reached = actor.until_wait_ends().await;
     assert_eq!(
         reached.clock.state,
@@ -365,9 +360,7 @@ async fn a_lost_write_does_not_keep_the_replicas_from_converging() {
     actor.after(10).await;
     actor.execute(write(2, "fig")).await;
     actor.execute(Command::Heal(HealTarget::All)).await;
-    actor
-        .request(LaboratoryRequest::RunThrough(CONVERGED))
-        .await;
+    actor.request(SessionRequest::RunThrough(CONVERGED)).await;
     let end = actor.until_wait_ends().await;
     assert_eq!(end.findings.losses.len(), 1);
     assert_status!(end, StatusMessage::Reached(_), Running);

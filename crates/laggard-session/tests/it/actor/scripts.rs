@@ -1,12 +1,13 @@
 //! Durations and answers of a script, as the screen shows them to a class.
 
-use laggard_live::{LaboratoryRequest, class::participants::AnswerState, correct_answer};
 use laggard_run::CommandSource;
+use laggard_session::SessionRequest;
 use laggard_sim::{
     SimDuration,
     action::{Command, SettingChange},
 };
 use laggard_testkit::scenario;
+use laggard_view::{AnswerState, correct_answer};
 
 use crate::actor::support::TestActor;
 
@@ -22,14 +23,14 @@ async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
     // A script normally restarts the run at time 0. It does not if the user has changed only
     // settings.
     let setting = Command::Set(SettingChange::LatencyPercent(100));
-    actor.send(LaboratoryRequest::Execute(
+    actor.send(SessionRequest::Execute(
         vec![setting],
         CommandSource::Key("+".into()),
     ));
     actor.after(1_400).await;
     let mut times = Vec::new();
     for sentence in 1..=3 {
-        actor.send(LaboratoryRequest::NextSentence);
+        actor.send(SessionRequest::NextSentence);
         times.push(
             actor
                 .until(|snapshot| snapshot.script.prompt_counts.so_far == sentence)
@@ -56,13 +57,13 @@ async fn the_class_sees_the_choice_that_describes_the_write() {
             "{{title: T, script: [{{{fault}}}, {{predict: Q, choices: {{{choices}}}}}, \
              {{write: {{key: x, value: 1, level: all}}, answer: a}}, {{say: Done.}}]}}"
         ));
-        actor.send(LaboratoryRequest::NextSentence);
+        actor.send(SessionRequest::NextSentence);
         let asked = actor.until(|snapshot| snapshot.script.next == 2).await;
         assert_eq!(
             (correct_answer(&asked, 2), asked.hidden_replica()),
             (None, None)
         );
-        actor.send(LaboratoryRequest::NextSentence);
+        actor.send(SessionRequest::NextSentence);
         let done = actor.until(|snapshot| snapshot.script.next == 4).await;
         assert_eq!(
             correct_answer(&done, 2),

@@ -3,11 +3,11 @@
 use std::{sync::Arc, time::Duration};
 
 use laggard_explain::EventLine;
-use laggard_live::{
-    ActorHandle, AutoPause, ClockState, JournalFolder, JournalWriter, LaboratoryOptions,
-    LaboratoryRequest, Snapshot, class::participants::Classroom, spawn, spawn_with_journal,
-};
 use laggard_run::CommandSource;
+use laggard_session::{
+    ActorHandle, AutoPause, JournalFolder, JournalWriter, SessionOptions, SessionRequest,
+    class::participants::Classroom, spawn, spawn_with_journal,
+};
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
     action::{
@@ -17,6 +17,7 @@ use laggard_sim::{
     data::Value,
     scenario::{Scenario, ScriptStep, StepAction},
 };
+use laggard_view::{ClockState, Snapshot};
 use tokio::{
     task::JoinHandle,
     time::{Instant, sleep, timeout},
@@ -59,7 +60,7 @@ impl TestActor {
     pub(crate) fn with(scenario: Scenario, auto_pause: AutoPause) -> Self {
         let (handle, task) = spawn(
             Arc::new(scenario),
-            LaboratoryOptions {
+            SessionOptions {
                 seed: Seed(42),
                 auto_pause,
                 clock: ClockState::Running,
@@ -77,7 +78,7 @@ impl TestActor {
         folder: &JournalFolder,
         class: &Arc<Classroom>,
     ) -> Self {
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed: Seed(42),
             auto_pause: AutoPause::Never,
             clock: ClockState::Running,
@@ -91,19 +92,19 @@ impl TestActor {
         }
     }
 
-    pub(crate) fn send(&self, request: LaboratoryRequest) {
+    pub(crate) fn send(&self, request: SessionRequest) {
         self.handle.requests.send(request).expect("an actor");
     }
 
     /// Sends a request, and returns the first snapshot after it.
-    pub(crate) async fn request(&mut self, request: LaboratoryRequest) -> Arc<Snapshot> {
+    pub(crate) async fn request(&mut self, request: SessionRequest) -> Arc<Snapshot> {
         self.handle.snapshots.mark_unchanged();
         self.send(request);
         self.next().await
     }
 
     pub(crate) async fn execute(&mut self, command: Command) -> Arc<Snapshot> {
-        self.request(LaboratoryRequest::Execute(
+        self.request(SessionRequest::Execute(
             vec![command],
             CommandSource::Program,
         ))
@@ -139,7 +140,7 @@ impl TestActor {
     /// Lets `millis` of wall time pass, and returns a fresh snapshot.
     pub(crate) async fn after(&mut self, millis: u64) -> Arc<Snapshot> {
         sleep(wall_ms(millis)).await;
-        self.request(LaboratoryRequest::Frame).await
+        self.request(SessionRequest::Frame).await
     }
 
     /// Lets `span` of wall time pass, and returns the number of snapshots published meanwhile.

@@ -3,18 +3,18 @@
 
 use std::{fs, sync::Arc};
 
+use laggard_explain::story_check::StoryNotice;
 use laggard_history::fnv1a_32;
-use laggard_live::{
-    JournalFolder, JournalReadError, LaboratoryRequest as Request, SavedRun, Snapshot, StoryNotice,
-};
 use laggard_preset::migrations::VERSION;
 use laggard_run::{CommandSource, Timeline};
+use laggard_session::{JournalFolder, JournalReadError, SavedRun, SessionRequest as Request};
 use laggard_sim::{SimTime, action::Command, data::Value};
 use laggard_testkit::{
     TestRng, built_in, for_draws,
     generate::{Move, Plan, Protocols, plans},
     runs,
 };
+use laggard_view::Snapshot;
 use proptest::prelude::*;
 use rand::{SeedableRng as _, seq::IndexedRandom as _};
 use serde_json::{Value as Json, json};

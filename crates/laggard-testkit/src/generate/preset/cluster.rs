@@ -1,8 +1,7 @@
 //! Writes the sections of a preset that describe a cluster.
 
-use laggard_live::saved::base_preset;
 use laggard_preset::{
-    ScriptEncoder,
+    ScriptEncoder, base_preset,
     file::{SignedDuration, to_inline_yaml},
 };
 use laggard_sim::{

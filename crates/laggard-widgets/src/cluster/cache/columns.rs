@@ -10,10 +10,10 @@
 //! ╰─────────────────────┬─────────────────────╯
 //! ```
 
-use laggard_live::{MAX_STEPS_OF_SEVERAL, Snapshot};
 use laggard_sim::{CacheId, ClientId, cache::CacheUse};
-use laggard_support::text::join;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::join, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{MAX_STEPS_OF_SEVERAL, Snapshot};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint::Length, Position, Rect},

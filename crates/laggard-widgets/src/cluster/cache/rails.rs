@@ -2,10 +2,10 @@
 //! steps, in the order of their numbers. A step at the cache has a wire inwards. The wire of the step
 //! at the store leaves outwards and runs down a *rail*, so that it crosses no later step.
 
-use laggard_live::{TraceProgress, TraceSide, TraceStep, TraceTarget};
 use laggard_run::check::run_history::RunOperation;
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{TraceProgress, TraceSide, TraceStep, TraceTarget};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},

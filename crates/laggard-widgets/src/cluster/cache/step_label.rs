@@ -1,9 +1,9 @@
 //! The text of one numbered step, such as `5 fill 10 v1 held`.
 
-use laggard_live::{Snapshot, TraceSide, TraceStep, TraceTarget};
 use laggard_sim::data::KeyState;
 use laggard_support::text::clip;
 use laggard_term::theme::ColourRole;
+use laggard_view::{Snapshot, TraceSide, TraceStep, TraceTarget};
 use ratatui::text::{Line, Span};
 
 use crate::cluster::{canvas::first_fitting, key_view::colour_of, scene::Scene};

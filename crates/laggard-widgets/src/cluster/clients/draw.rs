@@ -1,21 +1,21 @@
 //! Places the lines of the clients in one row, each above its card.
 
 use laggard_sim::SharedSort;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     layout::{Position, Rect},
     text::{Line, Span},
 };
 
 use super::{line::ClientLine, words::Detail};
-use crate::cluster::{
-    acting_client::arrow,
-    canvas::{Canvas, middle},
+use crate::{
+    cluster::{
+        acting_client::arrow,
+        canvas::{Canvas, middle},
+    },
+    drawn::Drawn,
 };
-use crate::drawn::Drawn;
 
 /// The number of free columns between the texts of two clients.
 const GAP: u16 = 2;

@@ -1,6 +1,5 @@
 //! The line of one client, in all its forms.
 
-use laggard_live::{Highlight, Snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ClientId, ClientView, NodeId, OperationId,
@@ -8,6 +7,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Highlight, Snapshot};
 use ratatui::text::{Line, Span};
 
 use super::words::{Detail, OperationWords};

@@ -1,7 +1,6 @@
 //! Puts one operation into words, at several levels of detail.
 
 use laggard_explain::sentences::{Failure, is_second_person, short_duration};
-use laggard_live::{AnswerCount, VerdictKind, sentences::countdown_text};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     NodeId, OperationOutcome,
@@ -11,6 +10,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{AnswerCount, VerdictKind, sentences::countdown_text};
 use ratatui::text::{Line, Span};
 
 use crate::cluster::{

@@ -7,7 +7,8 @@
 //! ╰  red v3  kept
 //! ```
 
-use laggard_term::{paint::wrap, theme::ColourRole};
+use laggard_support::text_layout::wrap;
+use laggard_term::theme::ColourRole;
 use ratatui::text::{Line, Span};
 
 use super::Fork;

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use laggard_live::Highlight;
 use laggard_sim::{NodeId, NodeStatus};
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::Highlight;
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},
@@ -26,7 +26,7 @@ use crate::{
         placement::Placement,
         quorum::Quorums,
         scene::{CardLabels, Scene},
-        sides::Sides,
+        sides::SideLetters,
         value_groups::ValueGroups,
     },
     members::membership_words,
@@ -52,7 +52,7 @@ pub(super) struct Cells<'a> {
     pub(super) scene: &'a Scene<'a>,
     pub(super) value_groups: &'a ValueGroups,
     pub(super) quorums: &'a Quorums<'a>,
-    pub(super) sides: &'a Sides,
+    pub(super) sides: &'a SideLetters,
     /// True if the cells have room for cards.
     pub(super) are_cards: bool,
     /// The ends of the links that are cut without a wall.

@@ -2,7 +2,7 @@
 
 use laggard_preset::square;
 use laggard_sim::NodeId;
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use ratatui::layout::{Rect, Size};
 use unicode_width::UnicodeWidthStr;
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use laggard_live::Highlight;
 use laggard_term::theme::ColourRole;
+use laggard_view::Highlight;
 use ratatui::{buffer::Buffer, layout::Position};
 
 use super::square::{Cell, Square};
-use crate::cluster::{scene::Scene, sides::Sides};
+use crate::cluster::{scene::Scene, sides::SideLetters};
 
 const UP: usize = 1;
 const DOWN: usize = 2;
@@ -20,7 +20,7 @@ const JUNCTIONS: [&str; 16] = [
 ];
 
 /// Draws the walls into those gaps that the square has.
-pub(super) fn draw(scene: &Scene<'_>, square: &Square, sides: &Sides, buffer: &mut Buffer) {
+pub(super) fn draw(scene: &Scene<'_>, square: &Square, sides: &SideLetters, buffer: &mut Buffer) {
     if !sides.has_wall() {
         return;
     }
@@ -37,7 +37,7 @@ pub(super) fn draw(scene: &Scene<'_>, square: &Square, sides: &Sides, buffer: &m
 }
 
 /// Returns the directions in which a wall leaves each of its positions.
-fn segments(square: &Square, sides: &Sides) -> BTreeMap<Position, usize> {
+fn segments(square: &Square, sides: &SideLetters) -> BTreeMap<Position, usize> {
     let differs = |cell: &Cell, other: usize| {
         let other = square.cells.get(other);
         other.is_some_and(|other| are_separated(cell, other, sides))
@@ -83,7 +83,7 @@ fn segments(square: &Square, sides: &Sides) -> BTreeMap<Position, usize> {
 }
 
 /// Returns true if two cells lie on different sides of a partition. An empty cell has no side.
-fn are_separated(one: &Cell, other: &Cell, sides: &Sides) -> bool {
+fn are_separated(one: &Cell, other: &Cell, sides: &SideLetters) -> bool {
     match (one.nodes.first(), other.nodes.first()) {
         (Some(one), Some(other)) => sides.index_of(*one) != sides.index_of(*other),
         _ => false,

@@ -1,9 +1,9 @@
 //! Plots how many replicas had the newest write at each time since it was made.
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Snapshot, drawings::Spread};
 use laggard_sim::{SimDuration, action::WritePropagation};
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Snapshot, drawings::Spread};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},

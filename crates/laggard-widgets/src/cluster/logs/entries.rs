@@ -1,6 +1,5 @@
 //! The entries of a log as a row of chips, followed by the entries that it has discarded.
 
-use laggard_live::Snapshot;
 use laggard_sim::{
     KeyId,
     data::Version,
@@ -8,6 +7,7 @@ use laggard_sim::{
 };
 use laggard_support::text::{clip, pluralize};
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::Snapshot;
 use unicode_width::UnicodeWidthStr;
 
 use super::log_strip::{Entry, EntryContent, EntryRow, KeyNames, LABEL, LogStrip, MAX_VALUE_WIDTH};

@@ -2,7 +2,6 @@
 //! believes.
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Belief, Snapshot, SqlStatus};
 use laggard_sim::{
     KeyId, MessageView, NodeId, NodeStatus, PatroniStatus, WriteId,
     action::{ConsistencyLevel, ReadConsistency, SessionGuarantee, SessionMechanism},
@@ -14,6 +13,7 @@ use laggard_sim::{
 };
 use laggard_support::text::pluralize;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Belief, Snapshot, SqlStatus};
 use ratatui::text::{Line, Span};
 
 /// One note in several forms, the longest first. An empty list means that there is nothing to note.

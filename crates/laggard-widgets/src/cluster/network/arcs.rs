@@ -11,11 +11,11 @@
 //! have an arc for each pair. A link that is cut, picked or unusual gets its own arc while there is room.
 //! Ordinary links between the boxes of two zones share an arc from box to box, the *trunk*.
 
-use laggard_explain::sentences::LatencyRange;
 use std::cmp::Reverse;
 
+use laggard_explain::sentences::LatencyRange;
 use laggard_sim::{NodeId, SharedSort};
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use ratatui::layout::{Position, Rect};
 
 use super::{

@@ -1,8 +1,8 @@
 //! The links between the replicas that have cards, and what is notable about each.
 
 use laggard_explain::sentences::LatencyRange;
-use laggard_live::Snapshot;
 use laggard_sim::{LinkCut, NodeId, Probability, SimDuration, ZoneId, protocol::ReplicaRole};
+use laggard_view::Snapshot;
 
 use crate::cluster::scene::Scene;
 

@@ -1,7 +1,7 @@
 //! The area in which the network is drawn. It knows which places are taken, so that a label or a
 //! chip covers only lines.
 
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect},

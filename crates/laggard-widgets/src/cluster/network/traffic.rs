@@ -6,10 +6,10 @@
 
 use std::cmp::Reverse;
 
-use laggard_live::{DroppedMessage, SeveredCopy};
 use laggard_sim::{DropReason, NodeId, NodeStatus, SharedSort};
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::{DroppedMessage, SeveredCopy};
 use ratatui::{
     layout::{Position, Rect},
     text::{Line, Span},

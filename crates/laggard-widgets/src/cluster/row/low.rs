@@ -7,8 +7,8 @@
 //! 1 of 3: NO QUORUM ┃       2 of 3: a quorum        sides
 //! ```
 
-use laggard_live::Highlight;
 use laggard_term::theme::ColourRole;
+use laggard_view::Highlight;
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{CardRow, Heights, draw_clients};

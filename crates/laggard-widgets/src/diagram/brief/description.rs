@@ -1,10 +1,10 @@
 //! Tells the lines of the brief form in sentences, for those who cannot see a figure.
 
-use laggard_live::diagram::{
+use laggard_support::{distinct, text::join};
+use laggard_view::diagram::{
     Content, Presence,
     brief::{Brief, Line, Word},
 };
-use laggard_support::{distinct, text::join};
 
 use super::shown_content;
 use crate::{

@@ -3,11 +3,11 @@
 
 use std::ops::Range;
 
-use laggard_live::diagram::{
+use laggard_term::theme::ColourRole;
+use laggard_view::diagram::{
     Actor, Arrow, Fate,
     brief::{Departure, Line, LineArrow},
 };
-use laggard_term::theme::ColourRole;
 use ratatui::{layout::Position, style::Style};
 
 use super::{Anchors, Page};

@@ -1,8 +1,8 @@
 //! Wraps the words of a line into their column. A phrase wraps, and is never cut.
 
-use laggard_live::diagram::{Content, brief::Word};
-use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{text::clip, text_layout::cells};
+use laggard_term::theme::ColourRole;
+use laggard_view::diagram::{Content, brief::Word};
 use ratatui::{style::Style, text::Span};
 use unicode_width::UnicodeWidthStr;
 

@@ -13,10 +13,8 @@
 use std::{iter, sync::Arc};
 
 use laggard_practice::exercise::clocks::Message;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
 use laggard_widgets::diagram::DiagramPicture;
 use ratatui::{
     buffer::{Buffer, Cell},

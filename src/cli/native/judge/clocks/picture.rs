@@ -2,10 +2,8 @@
 
 use laggard_practice::exercise::clocks::{EventDiagram, Message};
 use laggard_sim::data::CausalOrder;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use laggard_support::text_layout::cells;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     buffer::Buffer,
     text::{Line, Span},

@@ -2,9 +2,9 @@
 
 use std::{iter, ops::RangeInclusive, sync::Arc};
 
-use laggard_live::diagram::{Actor, Arrow, Diagram, Fate, Label, Lifeline, Row, Sign};
 use laggard_practice::exercise::clocks::{Cut, EventDiagram, Message};
 use laggard_sim::RunPosition;
+use laggard_view::diagram::{Actor, Arrow, Diagram, Fate, Label, Lifeline, Row, Sign};
 
 /// What a row shows, as an index into the typed diagram.
 #[derive(Clone, Copy, PartialEq, Eq)]

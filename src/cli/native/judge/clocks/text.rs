@@ -2,8 +2,10 @@
 
 use laggard_practice::exercise::clocks::{Cut, EventDiagram, Message, Vectors};
 use laggard_sim::data::CausalOrder;
-use laggard_support::text::{join, pluralize};
-use laggard_term::paint::{cells, wrap};
+use laggard_support::{
+    text::{join, pluralize},
+    text_layout::{cells, wrap},
+};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::{

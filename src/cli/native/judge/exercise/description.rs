@@ -5,10 +5,10 @@ use laggard_practice::exercise::Exercise;
 use laggard_sim::SharedSort as _;
 use laggard_support::text::join;
 
-use super::picture::Figure;
+use super::picture::ExercisePicture;
 use crate::cli::native::judge::slide::{AlternativeText, list_with_and};
 
-pub(super) fn of_figure(figure: &Figure<'_>) -> AlternativeText {
+pub(super) fn of_figure(figure: &ExercisePicture<'_>) -> AlternativeText {
     let exercise = figure.exercise;
     let processes = 0..exercise.processes.len();
     let mut sentences: Vec<_> = processes.map(|it| of_process(exercise, it)).collect();

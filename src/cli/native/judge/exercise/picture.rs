@@ -6,11 +6,11 @@ use laggard_history::{
 };
 use laggard_practice::exercise::{Exercise, Solution, model_in_prose};
 use laggard_run::Outcome;
-use laggard_support::text::{capitalize, join};
-use laggard_term::{
-    paint::{cells, wrap},
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::{capitalize, join},
+    text_layout::{cells, wrap},
 };
+use laggard_term::theme::{ColourRole, Styles};
 use laggard_widgets::lanes::history::HistoryPicture;
 use ratatui::text::Line;
 
@@ -20,7 +20,7 @@ use crate::cli::native::judge::slide::{Room, Slide};
 pub(super) const PROSE_WIDTH: usize = 80;
 
 /// What the picture of an exercise shows, whichever medium it is drawn for.
-pub(super) struct Figure<'a> {
+pub(super) struct ExercisePicture<'a> {
     pub(super) exercise: &'a Exercise,
     /// The verdict or the question.
     pub(super) title: String,
@@ -68,7 +68,7 @@ struct Drawing {
     lacks_times: bool,
 }
 
-impl<'a> Figure<'a> {
+impl<'a> ExercisePicture<'a> {
     /// Returns a figure that asks for the verdict on the `asked` model, or on all models.
     pub(super) fn without_answers(exercise: &'a Exercise, asked: Option<ConsistencyCheck>) -> Self {
         let question = match asked {

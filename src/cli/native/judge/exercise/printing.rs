@@ -1,8 +1,8 @@
 //! Prints the figure of a history as text or as a slide.
 
 use laggard_practice::exercise::Exercise;
+use laggard_support::text_layout::{cells, wrap};
 use laggard_term::{
-    paint::{cells, wrap},
     platform::terminal_size,
     theme::{ColourRole, ValueColours},
 };
@@ -10,24 +10,21 @@ use ratatui::text::Line;
 
 use super::{
     description,
-    picture::{Figure, PROSE_WIDTH},
+    picture::{ExercisePicture, PROSE_WIDTH},
 };
 use crate::cli::{
     args::FigureArgs,
-    native::{
-        figure_tables::output_width,
-        judge::{
-            printing,
-            slide::{self, SizeError},
-        },
+    native::judge::{
+        printing,
+        slide::{self, SizeError},
     },
-    output::prints_to_terminal,
+    output::{page, prints_to_terminal},
 };
 
 /// Returns the figure above the text that `rest` wraps for a width.
-pub(super) fn as_text(figure: &Figure<'_>, rest: impl FnOnce(usize) -> String) -> String {
+pub(super) fn as_text(figure: &ExercisePicture<'_>, rest: impl FnOnce(usize) -> String) -> String {
     printing::as_text(&value_colours(figure.exercise), |styles| {
-        let width = output_width();
+        let width = page().width();
         let prose_width = width.min(PROSE_WIDTH);
         let mut lines = figure.report_lines(styles, width);
         lines.push(Line::default());
@@ -50,7 +47,7 @@ pub(super) fn as_text(figure: &Figure<'_>, rest: impl FnOnce(usize) -> String) -
     })
 }
 
-pub(super) fn as_svg(figure: &Figure<'_>, args: &FigureArgs) -> Result<String, SizeError> {
+pub(super) fn as_svg(figure: &ExercisePicture<'_>, args: &FigureArgs) -> Result<String, SizeError> {
     slide::as_svg(
         args,
         &value_colours(figure.exercise),

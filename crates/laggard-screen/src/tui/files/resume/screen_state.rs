@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_live::{SavedRun, StatePart};
+use laggard_session::{SavedRun, StatePart};
 use laggard_sim::{Seed, scenario::Scenario};
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use laggard_live::{AutoPause, ClockState, Laboratory, LaboratoryOptions};
+use laggard_session::{AutoPause, LiveSession, SessionOptions};
+use laggard_view::ClockState;
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::*;
@@ -15,7 +16,7 @@ struct WatchedScreen {
     path: PathBuf,
     watcher: PresetWatcher,
     ui: Ui,
-    laboratory: Laboratory,
+    live: LiveSession,
     reloads: usize,
 }
 
@@ -26,22 +27,21 @@ impl WatchedScreen {
             std::env::temp_dir().join(format!("laggard-watch-{test}-{}.yaml", std::process::id()));
         fs::write(&path, PRESET).expect("a file");
         let name = path.display().to_string();
-        let start = LaboratoryOptions {
+        let start = SessionOptions {
             seed: Seed(1),
             auto_pause: AutoPause::Never,
             clock: ClockState::Stopped,
         };
-        let mut laboratory =
-            Laboratory::new(Arc::new(find_preset(&name).expect("a preset")), start);
+        let mut live = LiveSession::new(Arc::new(find_preset(&name).expect("a preset")), start);
         for _ in 0..sentence {
-            drop(laboratory.handle(LaboratoryRequest::NextSentence));
+            drop(live.handle(SessionRequest::NextSentence));
         }
         let ui = Ui::default().with_preset(&name);
         let mut screen = Self {
             path,
             watcher: PresetWatcher::new(vec![name], None),
             ui,
-            laboratory,
+            live,
             reloads: 0,
         };
         screen.poll(3);
@@ -58,7 +58,7 @@ impl WatchedScreen {
             let snapshot = self.follow();
             if let Some(WatchEvent::Reload(request)) = self.watcher.poll(&mut self.ui, &snapshot) {
                 self.reloads += 1;
-                drop(self.laboratory.handle(request));
+                drop(self.live.handle(request));
             }
         }
         self.follow();
@@ -68,14 +68,14 @@ impl WatchedScreen {
         let snapshot = self.follow();
         for effect in self.ui.on_action(action, &snapshot) {
             if let crate::tui::state::Effect::Request(request) = effect {
-                drop(self.laboratory.handle(request));
+                drop(self.live.handle(request));
             }
         }
         self.poll(2 * POLLS_UNTIL_STABLE);
     }
 
     fn follow(&mut self) -> Snapshot {
-        let snapshot = self.laboratory.snapshot();
+        let snapshot = self.live.snapshot();
         self.watcher.on_snapshot(&mut self.ui, &snapshot);
         self.ui.on_snapshot(&snapshot);
         snapshot
@@ -191,7 +191,7 @@ fn a_cluster_from_the_settings_is_still_watched_and_undo_returns_to_it() {
     let snapshot = screen.follow();
     let other = laggard_testkit::built_in("quorum");
     let request = screen.ui.open_preset("quorum".into(), other, &snapshot);
-    drop(screen.laboratory.handle(request));
+    drop(screen.live.handle(request));
     screen.follow();
     assert_eq!(screen.ui.status.warnings.len(), 1);
 }

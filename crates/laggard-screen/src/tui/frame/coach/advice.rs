@@ -1,13 +1,13 @@
 //! One piece of advice, and the advice that several topics share.
 
 use laggard_explain::sentences::name_within;
-use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId, NodeStatus,
     action::{Command, MemberChange, NodeFault},
     data::KeyState,
 };
 use laggard_support::text::clip;
+use laggard_view::Snapshot;
 
 use crate::tui::keys::{Action, main_key};
 

@@ -4,12 +4,12 @@
 //! p ─► stale reads ─► P ─► :quorum ─► p ─► failed requests ─► P
 //! ```
 
-use laggard_live::Snapshot;
 use laggard_run::check::{Score, StandingFault};
 use laggard_sim::{
     action::{ClusterSettings, ConsistencyLevel},
     scenario::OpeningView,
 };
+use laggard_view::Snapshot;
 
 use super::advice::{Advice, heal, name};
 use crate::tui::{

@@ -1,6 +1,6 @@
 //! Advice for a table with a global secondary index, which takes no writes.
 
-use laggard_live::Snapshot;
+use laggard_view::Snapshot;
 
 use super::{
     advice::{Advice, is_untouched},

@@ -1,9 +1,9 @@
 //! Advice during a partition: write on each side, then heal. The advice depends only on where
 //! clients have written, so it does not change while messages travel.
 
-use laggard_live::Snapshot;
 use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{NodeId, OperationOutcome};
+use laggard_view::Snapshot;
 
 use super::advice::{Advice, heal, name};
 use crate::tui::{keys::Action, state::Ui};

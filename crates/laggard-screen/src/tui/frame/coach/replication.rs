@@ -2,7 +2,6 @@
 //! says which replica can take writes now, and what a region guarantees to its readers.
 
 use laggard_explain::{EventCategory, diagnosis::RepairPlan};
-use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId,
     action::{
@@ -12,6 +11,7 @@ use laggard_sim::{
     protocol::primary::MemberRole,
 };
 use laggard_support::text::pluralize;
+use laggard_view::Snapshot;
 
 use super::advice::{
     Advice, clip_name, heal, is_untouched, promote, promote_beyond, repair, run_until_converged,

@@ -1,7 +1,6 @@
 //! Advice for the SQL databases: a database that is down, a missing primary, a commit that
 //! waits, a standby that follows the wrong server.
 
-use laggard_live::{Snapshot, SqlStatus};
 use laggard_sim::{
     NodeId,
     protocol::sql::{
@@ -9,6 +8,7 @@ use laggard_sim::{
         policy::{EtcdReach, SqlPolicy},
     },
 };
+use laggard_view::{Snapshot, SqlStatus};
 
 use super::advice::{
     Advice, heal, is_untouched, name, promote, promote_beyond, run_until_converged,

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use laggard_live::Snapshot;
 use laggard_sim::ClientId;
+use laggard_view::Snapshot;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::Rect,

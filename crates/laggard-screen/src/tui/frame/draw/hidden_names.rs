@@ -3,10 +3,8 @@
 
 use std::ops::Range;
 
-use laggard_live::{
-    Snapshot,
-    class::participants::{ClassState, NAME_PREFIX, alias_number, is_name_char},
-};
+use laggard_session::class::participants::{ClassState, alias_number, is_name_char};
+use laggard_view::{NAME_PREFIX, Snapshot};
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr;
 

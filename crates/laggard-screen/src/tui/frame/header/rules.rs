@@ -1,18 +1,20 @@
 //! The rules of a cluster in one row: its copies, what a write waits for, and who answers a read.
 //! The settings that the user has changed by hand are among them, in bold.
 
+use Rank::{Changed, Essential, Redundant, Usual};
 use laggard_explain::sentences::{mid_sentence, possessive, short_duration};
-use laggard_live::{Snapshot, sentences::countdown_text};
-use laggard_preset::settings::{
-    Choice, Setting, SettingKind,
-    cache::{BROADCAST, STRATEGY, TTL},
-    cluster::{CONFLICTS, REPLICAS, REPLICATION},
-    leaderless::{ANTI_ENTROPY, PROPAGATION},
-    network::{LATENCY, LOSS},
-    primary::{ACKS, READS_FROM},
-    requests::{COPIES, READ_LEVEL, WRITE_LEVEL},
+use laggard_preset::{
+    settings::{
+        Choice, Setting, SettingKind,
+        cache::{BROADCAST, STRATEGY, TTL},
+        cluster::{CONFLICTS, REPLICAS, REPLICATION},
+        leaderless::{ANTI_ENTROPY, PROPAGATION},
+        network::{LATENCY, LOSS},
+        primary::{ACKS, READS_FROM},
+        requests::{COPIES, READ_LEVEL, WRITE_LEVEL},
+    },
+    terms::{GlossaryTerm, TERMS},
 };
-use laggard_preset::terms::{GlossaryTerm, TERMS};
 use laggard_sim::{
     NodeId, SimDuration, ZoneId,
     action::{
@@ -27,18 +29,18 @@ use laggard_sim::{
     },
     scenario::DatabaseSystem,
 };
-use laggard_support::text::{join, pluralize};
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
+use laggard_support::{
+    text::{join, pluralize},
+    text_layout::cells,
 };
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_view::{Snapshot, sentences::countdown_text};
 use laggard_widgets::members::is_future_owner;
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 use unicode_width::UnicodeWidthStr;
 
 use super::fitting::{Rank, Rule, SEPARATOR, fit};
 use crate::tui::state::{ChangedSetting, LastFrame, Selection};
-use Rank::{Changed, Essential, Redundant, Usual};
 
 /// With more zones than this, only the total of their copies is shown.
 const MAX_LISTED_ZONES: usize = 4;

@@ -3,13 +3,13 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId, Seed,
     action::{Command, KeyOperation, MemberChange},
     net::LinkSelector,
 };
 use laggard_testkit::{built_in, rng, runs, sample, scenario};
+use laggard_view::Snapshot;
 use rand::{
     Rng, RngExt as _,
     seq::{IndexedRandom, IteratorRandom},

@@ -2,7 +2,7 @@
 
 use std::iter::repeat_n;
 
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use laggard_widgets::{cluster::LargeText, flow::flow};
 use ratatui::{
     layout::Rect,

@@ -1,6 +1,6 @@
 //! The rows of a question, with the places of its parts.
 
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use laggard_widgets::cluster::LargeText;
 use ratatui::{
     layout::{Offset, Rect},

@@ -1,6 +1,6 @@
 //! The choices of a question. Each is a tile, with its letter on a block of another colour.
 
-use laggard_term::paint::cells;
+use laggard_support::text_layout::cells;
 use laggard_widgets::{cluster::LargeText, flow::flow};
 use ratatui::{
     layout::Rect,

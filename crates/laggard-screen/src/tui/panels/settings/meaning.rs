@@ -1,6 +1,5 @@
 //! The sentences that say what the chosen setting means.
 
-use laggard_live::Snapshot;
 use laggard_preset::settings::{
     Section, Setting, SettingKind,
     client::{FALLBACK, MECHANISM, ROUTING, guarantee_setting},
@@ -16,6 +15,7 @@ use laggard_sim::{
     },
 };
 use laggard_support::text::capitalize;
+use laggard_view::Snapshot;
 
 use crate::tui::state::{SettingRow, Ui, client_context, describe_tally, staleness_prediction};
 

@@ -5,10 +5,6 @@ use laggard_explain::{
     cause::RunWords,
     sentences::{CopyState, name_list, short_duration, short_name},
 };
-use laggard_live::{
-    MitigationKind, Snapshot,
-    caption::{CaptionKind, LaggingReplica, MissedWrite},
-};
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
     CacheId, EventKind, Halt, KeyId, LinkCut, NodeId, OperationId, OperationOutcome, SimDuration,
@@ -18,10 +14,14 @@ use laggard_sim::{
 };
 use laggard_support::text::capitalize;
 use laggard_testkit::UnlessHalted as _;
+use laggard_view::{
+    MitigationKind, Snapshot,
+    caption::{CaptionKind, LaggingReplica, MissedWrite},
+};
 
-use crate::tui::tests::walk::{Verdict, require};
+use crate::tui::tests::walk::{LawResult, require};
 
-pub(super) fn is_true(snapshot: &Snapshot) -> Verdict {
+pub(super) fn is_true(snapshot: &Snapshot) -> LawResult {
     let caption = snapshot.caption();
     let judge = Judge {
         snapshot,

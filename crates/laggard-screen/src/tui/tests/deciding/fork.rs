@@ -1,7 +1,7 @@
 //! The fork of two concurrent writes names the rule that decided between them, and is shown only
 //! until the next write.
 
-use laggard_live::ClockState;
+use laggard_view::ClockState;
 use laggard_widgets::cluster::{ClusterPicture, fork::Fork};
 use ratatui::buffer::Buffer;
 

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{SimDuration, SimTime};
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_testkit::scenario;
+use laggard_view::{Snapshot, paused_snapshot};
 use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 
 use crate::tui::{state::Ui, tests::driver::rows};

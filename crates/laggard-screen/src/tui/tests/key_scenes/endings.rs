@@ -1,6 +1,6 @@
 //! Keys that quit or suspend the program, in every layer.
 
-use super::{Binding, Opens, laboratory::TWO_KEYS, question::ASKS};
+use super::{Binding, Opens, cluster::TWO_KEYS, question::ASKS};
 use crate::tui::keys::KeymapLayer::{self, Choice, Help, Main, Prompt, Question};
 
 /// A layer of the key map, how to reach it, and the chords that quit the program there.

@@ -1,7 +1,7 @@
 //! Keys that have a meaning of their own inside a view or a list: the timeline, the settings, the partition
 //! editor, the messages in flight and the palette.
 
-use super::{Opens, PAUSE, Scene, close, hides, laboratory::TWO_KEYS, lead, shows};
+use super::{Opens, PAUSE, Scene, close, cluster::TWO_KEYS, hides, lead, shows};
 use crate::tui::keys::KeymapLayer::{Choice, Main};
 
 pub(super) const SCENES: &[Scene] = &[

@@ -1,8 +1,6 @@
 //! Keys that a presenter uses: the clipboard and the remote.
 
-use super::{
-    Opens, PAUSE, Scene, copies, hides, laboratory::TWO_KEYS, lead, question::ASKS, shows,
-};
+use super::{Opens, PAUSE, Scene, cluster::TWO_KEYS, copies, hides, lead, question::ASKS, shows};
 use crate::tui::keys::KeymapLayer::{Main, Remote, RemoteQuestion};
 
 pub(super) const SCENES: &[Scene] = &[

@@ -1,6 +1,6 @@
 //! Keys in a prompt, in a list and in help.
 
-use super::{Opens, PAUSE, Scene, close, copies, hides, laboratory::TWO_KEYS, lead, moves, shows};
+use super::{Opens, PAUSE, Scene, close, cluster::TWO_KEYS, copies, hides, lead, moves, shows};
 use crate::tui::keys::KeymapLayer::{Choice, Help, Prompt};
 
 pub(super) const SCENES: &[Scene] = &[

@@ -1,6 +1,6 @@
 //! Keys that change the view, and keys that control the program itself.
 
-use super::{Opens, PAUSE, Scene, close, hides, laboratory::TWO_KEYS, lead, redraws, shows};
+use super::{Opens, PAUSE, Scene, close, cluster::TWO_KEYS, hides, lead, redraws, shows};
 use crate::tui::keys::KeymapLayer::{Main, Table};
 
 pub(super) const SCENES: &[Scene] = &[

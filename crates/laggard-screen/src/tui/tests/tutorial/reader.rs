@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use laggard_live::{AccessCodes, ClockMode, ServerInfo};
+use laggard_session::{AccessCodes, ClockMode, ServerInfo};
 use laggard_testkit::scenario;
 
 use crate::tui::{

@@ -3,9 +3,9 @@
 use super::moment::Moment;
 
 /// The result of a check. An error says what is wrong.
-pub(crate) type Verdict = Result<(), String>;
+pub(crate) type LawResult = Result<(), String>;
 
-pub(crate) fn require(holds: bool, why: impl FnOnce() -> String) -> Verdict {
+pub(crate) fn require(holds: bool, why: impl FnOnce() -> String) -> LawResult {
     if holds { Ok(()) } else { Err(why()) }
 }
 
@@ -15,20 +15,20 @@ pub(crate) struct Law {
     pub(super) name: &'static str,
     /// Returns true if the moment has the situation that the law is about.
     pub(super) applies: fn(&Moment) -> bool,
-    pub(super) check: fn(&Moment) -> Verdict,
+    pub(super) check: fn(&Moment) -> LawResult,
     /// The number of moments of the fixed stories to which the law must apply.
     pub(super) minimum: usize,
 }
 
 impl Law {
-    pub(crate) const fn always(name: &'static str, check: fn(&Moment) -> Verdict) -> Self {
+    pub(crate) const fn always(name: &'static str, check: fn(&Moment) -> LawResult) -> Self {
         Self::when(name, |_| true, check)
     }
 
     pub(crate) const fn when(
         name: &'static str,
         applies: fn(&Moment) -> bool,
-        check: fn(&Moment) -> Verdict,
+        check: fn(&Moment) -> LawResult,
     ) -> Self {
         Self {
             name,

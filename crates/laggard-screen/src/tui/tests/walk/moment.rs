@@ -2,7 +2,6 @@
 
 use std::{cell::OnceCell, iter::successors, rc::Rc, sync::Arc};
 
-use laggard_live::Snapshot;
 use laggard_run::{CommandSource, LoggedCommand};
 use laggard_sim::{
     KeyId, NodeId,
@@ -14,15 +13,12 @@ use laggard_term::{
     platform::events::KeyCode,
     theme::{ColourRole, Glyphs, Styles, Theme, ValueColours},
 };
+use laggard_view::Snapshot;
 use laggard_widgets::{
     cluster::Layer,
     drawn::{LargeWord, WordKind},
 };
-use ratatui::{
-    buffer::Buffer,
-    layout::{Rect, Size},
-    style::Color,
-};
+use ratatui::{buffer::Buffer, layout::Rect, style::Color};
 
 use super::{input::Input, known_faults::KnownFault};
 use crate::tui::{
@@ -62,7 +58,7 @@ pub(crate) struct Moment {
     pub(crate) has_refusal: bool,
     /// True if the keys are those of a presenter's remote.
     pub(crate) has_remote: bool,
-    /// True if the caption says at what the laboratory has stopped.
+    /// True if the caption says at what the session has stopped.
     pub(crate) has_finding: bool,
     /// The rows of the caption on a screen of 80 columns.
     pub(crate) caption: String,
@@ -79,14 +75,9 @@ pub(crate) struct Moment {
 
 impl Moment {
     /// Draws the screen of `driver`.
-    pub(super) fn draw(
-        driver: &mut Driver,
-        size: Size,
-        gesture: Vec<Input>,
-        before: Option<Rc<Self>>,
-    ) -> Self {
+    pub(super) fn draw(driver: &mut Driver, gesture: Vec<Input>, before: Option<Rc<Self>>) -> Self {
         let newest = driver.snapshot();
-        let buffer = driver.buffer(size.width, size.height);
+        let buffer = driver.buffer(driver.size.width, driver.size.height);
         let ui = &driver.ui;
         let is_covered = ui.overlay.is_open()
             || ui.side_panel != SidePanel::Closed

@@ -6,9 +6,9 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard_live::Snapshot;
 use laggard_term::platform::events::KeyCode;
 use laggard_testkit::TestRng;
+use laggard_view::Snapshot;
 use rand::{RngExt, seq::IndexedRandom};
 use ratatui::layout::{Position, Rect, Size};
 use strum::VariantArray;
@@ -195,7 +195,7 @@ impl<'a, 'laws> RandomUser<'a, 'laws> {
     }
 
     pub(super) fn visit_tabs_in_large_window(&mut self) {
-        let size = self.walker.size;
+        let size = self.walker.driver.size;
         self.walker.give(Input::Resize(LARGE_SIZE));
         self.make_any(&[(1, Gesture::LookAround)]);
         self.walker.give(Input::Resize(size));
@@ -286,8 +286,8 @@ impl<'a, 'laws> RandomUser<'a, 'laws> {
             corners(&frame.hints),
             corners(&frame.stated_settings),
             vec![Position::new(
-                self.rng.random_range(0..self.walker.size.width),
-                self.rng.random_range(0..self.walker.size.height),
+                self.rng.random_range(0..self.walker.driver.size.width),
+                self.rng.random_range(0..self.walker.driver.size.height),
             )],
         ];
         targets.retain(|cells| !cells.is_empty());

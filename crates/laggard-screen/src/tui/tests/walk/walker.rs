@@ -6,22 +6,17 @@ use std::{
     rc::Rc,
 };
 
-use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use laggard_testkit::limit_work_of_case;
-use ratatui::layout::Size;
 
 use super::{
     breach::{Breach, NO_PANIC},
-    input::{Input, event_of},
+    input::Input,
     known_faults::KnownFault,
     law::Law,
     moment::Moment,
     start::Start,
 };
-use crate::{
-    presets::find_in_place_of,
-    tui::{state::Effect, tests::driver::Driver},
-};
+use crate::tui::driver::Driver;
 
 /// The number of moments to which each law has applied.
 pub(super) type Counts = BTreeMap<&'static str, usize>;
@@ -29,7 +24,6 @@ pub(super) type Counts = BTreeMap<&'static str, usize>;
 pub(crate) struct Walker<'a> {
     /// All inputs must go through [`Self::give`], so that a failure can be typed again.
     pub(crate) driver: Driver,
-    pub(super) size: Size,
     pub(super) counts: Counts,
     pub(super) moments: usize,
     /// The first breach of each law. The walk goes on without that law.
@@ -50,7 +44,6 @@ impl<'a> Walker<'a> {
     pub(crate) fn new(driver: Driver, laws: &'a [Law]) -> Self {
         Self {
             driver,
-            size: Size::new(80, 24),
             counts: Counts::new(),
             moments: 0,
             breaches: Vec::new(),
@@ -132,40 +125,16 @@ impl<'a> Walker<'a> {
             return;
         }
         self.inputs.push(input.clone());
-        let driver = &mut self.driver;
         match input {
-            Input::Key(chord) => driver.press(event_of(chord)),
-            Input::Text(text) => driver.paste(&text),
-            Input::Wait(millis) => {
-                driver.wait(millis);
-                driver.frame();
-            }
-            Input::Drag(from, to) => {
-                driver.mouse(MouseEventKind::Down(MouseButton::Left), from.x, from.y);
-                driver.mouse(MouseEventKind::Up(MouseButton::Left), to.x, to.y);
-            }
-            Input::Resize(size) => self.size = size,
             Input::Look => self.look(),
-        }
-        self.open_chosen_preset();
-    }
-
-    /// Does the event loop's part of opening a preset. Its other effects leave the run as it is.
-    fn open_chosen_preset(&mut self) {
-        let driver = &mut self.driver;
-        if let Some(Effect::OpenPreset(name)) = driver.effects.pop() {
-            let snapshot = driver.snapshot();
-            if let Ok(scenario) = find_in_place_of(&name, &snapshot.scenario) {
-                let request = driver.ui.open_preset(name, scenario, &snapshot);
-                driver.request(request);
-            }
+            _ => self.driver.perform(&input),
         }
     }
 
     fn look(&mut self) {
         let mut gestures = self.inputs.rsplit(|input| *input == Input::Look);
         let gesture = gestures.nth(1).unwrap_or_default().to_vec();
-        let mut moment = Moment::draw(&mut self.driver, self.size, gesture, self.moment.clone());
+        let mut moment = Moment::draw(&mut self.driver, gesture, self.moment.clone());
         moment.exposed = self.exposed;
         let moment = Rc::clone(self.moment.insert(Rc::new(moment)));
         self.moments += 1;

@@ -4,9 +4,9 @@
 use std::sync::Arc;
 
 use laggard_explain::fixes::possible_changes;
-use laggard_live::{CompareWith, Snapshot};
 use laggard_preset::{WithChanges as _, settings::alternatives};
 use laggard_sim::scenario::{PresetChange, Scenario};
+use laggard_view::{CompareWith, Snapshot};
 
 use crate::tui::{
     state::{ListChoice, ListEntry, with_heading},

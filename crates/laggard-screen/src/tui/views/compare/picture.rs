@@ -13,15 +13,18 @@ use laggard_explain::{
     rerun::anomaly_count,
     sentences::{Failure, short_duration},
 };
-use laggard_live::{Comparison, ComparisonKind, Highlight, Snapshot};
 use laggard_preset::settings::{Setting, SettingKind, TABLE};
 use laggard_run::check::{
     AnomalyKind,
     run_history::{OperationOrigin, RunOperation},
 };
 use laggard_sim::{SharedSort, SimDuration, SimTime, action::OperationKind};
-use laggard_support::text::{clip, pluralize};
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_support::{
+    text::{clip, pluralize},
+    text_layout::cells,
+};
+use laggard_term::theme::ColourRole;
+use laggard_view::{Comparison, ComparisonKind, Highlight, Snapshot};
 use laggard_widgets::{cluster::ClusterPicture, drawn::Drawn, lanes::single_bar, spacing::row_if};
 use ratatui::{
     buffer::Buffer,
@@ -69,11 +72,11 @@ pub(crate) struct ComparisonPicture<'a> {
 struct Side<'a> {
     snapshot: &'a Snapshot,
     title: String,
-    figures: Vec<Figure>,
+    figures: Vec<ComparedValue>,
 }
 
 #[derive(PartialEq, Eq)]
-struct Figure {
+struct ComparedValue {
     name: &'static str,
     value: String,
     is_trouble: bool,
@@ -330,13 +333,14 @@ fn compared_setting(change: &str, this: &Snapshot, other: &Snapshot) -> Option<S
 
 /// Returns the figures of both runs, beginning with the figures in which the runs differ. A figure
 /// that is zero in both runs is left out, except for stale reads.
-fn key_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
+fn key_figures(this: &Snapshot, other: &Snapshot) -> [Vec<ComparedValue>; 2] {
     const MAX_FIGURES: usize = 3;
     // The number of lost writes could be the answer.
     if this.script.has_question() {
         return [Vec::new(), Vec::new()];
     }
-    let mut pairs: Vec<(Figure, Figure)> = figures(this).into_iter().zip(figures(other)).collect();
+    let mut pairs: Vec<(ComparedValue, ComparedValue)> =
+        figures(this).into_iter().zip(figures(other)).collect();
     pairs.retain(|(here, there)| !here.is_blank || !there.is_blank);
     pairs.shared_sort_by_key(|(here, there)| here == there);
     pairs.truncate(MAX_FIGURES);
@@ -344,17 +348,17 @@ fn key_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
     [here, there]
 }
 
-fn figures(snapshot: &Snapshot) -> [Figure; 6] {
+fn figures(snapshot: &Snapshot) -> [ComparedValue; 6] {
     let trouble = |name, kind| {
         let count = anomaly_count(snapshot.run(), kind);
-        Figure {
+        ComparedValue {
             name,
             value: count.to_string(),
             is_trouble: count > 0,
             is_blank: count == 0 && kind != AnomalyKind::StaleRead,
         }
     };
-    let plain = |name, value: Option<String>, blank: &str| Figure {
+    let plain = |name, value: Option<String>, blank: &str| ComparedValue {
         name,
         is_trouble: false,
         is_blank: value.is_none(),

@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use laggard_testkit::{UnlessHalted as _, scenario};
 
-use crate::why::support::{tested, try_everything};
+use crate::support::{tested, try_everything};
 
 const TWO_FAR_REPLICAS: &str = "
 title: A write reaches d and e at one instant

@@ -11,7 +11,7 @@ use laggard_sim::{
     action::{Command, HealTarget},
 };
 
-use crate::why::support::{run_with, runs, tested, try_everything};
+use crate::support::{run_with, runs, tested, try_everything};
 
 fn about_replica(node: u16, timeline: &Timeline) -> DiagnosisResult {
     Diagnosis::new(timeline, &DiagnosisSubject::Replica(NodeId(node), KeyId(0))).finish()
@@ -44,11 +44,11 @@ script:
 fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
     let cases: [(&str, &[&str]); 3] = [
         (
-            include_str!("../../cases/redis/restart-without-persistence.yaml"),
+            include_str!("../../../../tests/cases/redis/restart-without-persistence.yaml"),
             &["durability=journal"],
         ),
         (
-            include_str!("../../cases/outages/razorpay-2019.yaml"),
+            include_str!("../../../../tests/cases/outages/razorpay-2019.yaml"),
             &["durability=journal"],
         ),
         (WRONG_SUCCESSOR, &["promote_instead_of.c=b"]),
@@ -72,7 +72,7 @@ fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
 
 #[test]
 fn a_replica_that_is_cut_off_could_have_refused_the_stale_read() {
-    let preset = include_str!("../../cases/primary/cut-off-for-hours.yaml")
+    let preset = include_str!("../../../../tests/cases/primary/cut-off-for-hours.yaml")
         .replace("cut_off: refuse", "")
         .replace("3h", "70s");
     let preset = preset.replacen("  - read: {by: web, key: stock}\n", "", 1);
@@ -98,7 +98,7 @@ fn a_setting_that_answers_a_failed_read_has_prevented_the_failure() {
 
 #[test]
 fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_what_ends_it() {
-    let preset = include_str!("../../cases/conflicts/conflict-and-its-fix.yaml");
+    let preset = include_str!("../../../../tests/cases/conflicts/conflict-and-its-fix.yaml");
     for cluster in [
         "{}",
         "{conflicts: siblings}",

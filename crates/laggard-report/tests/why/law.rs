@@ -7,12 +7,12 @@
 use std::{collections::BTreeMap, fmt::Write as _, sync::Arc};
 
 use anyhow::{Result, anyhow, bail, ensure};
-use laggard::cli::{FixScope, why_text, why_with_seeds_text};
 use laggard_explain::{
     diagnosis::DiagnosisSubject,
     fixes::{FixReport, FixSearch, SearchState, TestedFix},
 };
 use laggard_preset::WithChanges as _;
+use laggard_report::{FixScope, ManyRuns, why_text};
 use laggard_run::{
     CommandSource, RunReport, Timeline,
     check::{
@@ -26,9 +26,9 @@ use laggard_sim::{
     data::Value,
     scenario::Scenario,
 };
-use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
+use laggard_testkit::{expect_at_least, printed_changes, random_preset, runs, scenario, seeds};
 
-use crate::why::support::{printed_changes, try_everything};
+use crate::support::try_everything;
 
 /// Options that the simulation accepts more widely, each with the only real systems that have it.
 const OWNERS: [(&str, &[&str]); 15] = [
@@ -165,8 +165,7 @@ fn check_preset(text: &str) -> Result<usize> {
         first: run.seed().0,
         last: run.seed().0,
     };
-    let whole =
-        why_with_seeds_text(run, own_seed, FixScope::Named).map_err(|error| anyhow!("{error}"))?;
+    let whole = ManyRuns::on_one_thread(own_seed, FixScope::Named).text(&mut run.copy(None), "")?;
     if printed_changes(&whole) != listed {
         bail!("the search names {changes:?}, unlike\n{whole}");
     }

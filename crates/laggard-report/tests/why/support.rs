@@ -48,28 +48,3 @@ pub(crate) fn tested<'a>(report: &'a FixReport, setting: &str) -> &'a TestedFix 
     all.find(|tested| tested.fix.change.set[0].contains(setting))
         .expect(setting)
 }
-
-/// Returns the arguments of `--set` for each fix in `output`, as a shell would read them.
-pub(crate) fn printed_changes(output: &str) -> Vec<Vec<String>> {
-    let mut changes = Vec::new();
-    for line in output.replace("\\\n", "").lines() {
-        if line.trim_start().starts_with("--") {
-            let words = shell_words::split(line).expect("options for a shell");
-            let sets = words.chunks(2).filter(|option| option[0] == "--set");
-            changes.push(sets.map(|option| option[1].clone()).collect());
-        }
-    }
-    changes
-}
-
-/// Returns what the search of plain `laggard why` finds for the finished `run`.
-pub(crate) fn worst_problem_fixes(run: &Timeline) -> FixReport {
-    let Some(subject) = DiagnosisSubject::worst(run) else {
-        return FixReport::default();
-    };
-    let mut rewound = run.copy(None);
-    if let DiagnosisSubject::Anomaly(anomaly) = &subject {
-        rewound.seek(anomaly.position);
-    }
-    FixSearch::new(&rewound, &subject).finish()
-}

@@ -17,7 +17,7 @@ use laggard_sim::{
 };
 use laggard_testkit::scenario;
 
-use crate::why::support::{runs, tested, try_everything};
+use crate::support::{runs, tested, try_everything};
 
 fn saved_profile(system: &str) -> String {
     format!(

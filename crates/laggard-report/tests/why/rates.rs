@@ -2,15 +2,13 @@
 
 use std::sync::Arc;
 
-use laggard::cli::{FixScope, why_with_seeds_text};
 use laggard_explain::{diagnosis::DiagnosisSubject, rerun::anomaly_count};
 use laggard_preset::WithChanges as _;
+use laggard_report::{FixScope, ManyRuns};
 use laggard_run::check::AnomalyKind;
 use laggard_search::sweep::SeedRange;
 use laggard_sim::{Seed, action::SessionGuarantee, scenario::Scenario};
-use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
-
-use crate::why::support::printed_changes;
+use laggard_testkit::{expect_at_least, printed_changes, random_preset, runs, scenario, seeds};
 
 const SEEDS: SeedRange = SeedRange { first: 1, last: 6 };
 
@@ -52,7 +50,9 @@ fn each_fix_in_a_table_of_seeds_lowers_the_rate_of_the_anomaly() {
         let Some(DiagnosisSubject::Anomaly(anomaly)) = DiagnosisSubject::worst(&run) else {
             continue;
         };
-        let Ok(answer) = why_with_seeds_text(&run, SEEDS, FixScope::Named) else {
+        let Ok(answer) =
+            ManyRuns::on_one_thread(SEEDS, FixScope::Named).text(&mut run.copy(None), "")
+        else {
             panic!("no answer for\n{text}");
         };
         let (before, chances_before) = rate(anomaly.kind, &preset);

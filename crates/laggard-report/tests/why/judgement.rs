@@ -5,7 +5,7 @@ use laggard_run::{QuietTime, Timeline, check::AnomalyKind};
 use laggard_sim::action::SessionGuarantee;
 use laggard_testkit::{built_in, play_scenario};
 
-use crate::why::support::{run_with, runs, tested, try_everything};
+use crate::support::{run_with, runs, tested, try_everything};
 
 const INVOICE: &str = "
 title: The mailer misses the invoice

@@ -2,7 +2,6 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard::presets::builtin_presets;
 use laggard_explain::{
     cause::WriteHistory,
     diagnosis::{Diagnosis, DiagnosisSubject},
@@ -10,9 +9,9 @@ use laggard_explain::{
 };
 use laggard_run::Timeline;
 use laggard_sim::{EventKind, OperationOutcome, WriteId};
-use laggard_testkit::built_in;
+use laggard_testkit::{built_in, preset_names};
 
-use crate::why::support::{run_with, runs};
+use crate::support::{run_with, runs};
 
 fn history(timeline: &Timeline, write: u32) -> WriteHistory {
     WriteHistory::new(timeline, WriteId(write)).expect("a write")
@@ -57,12 +56,12 @@ fn a_write_is_followed_to_whatever_end_it_has() {
     // Each case has a preset, the number of the write to follow, and the expected findings.
     let cases = [
         (
-            include_str!("../../cases/primary/cancelled-wait.yaml").to_owned(),
+            include_str!("../../../../tests/cases/primary/cancelled-wait.yaml").to_owned(),
             0,
             "Resynced accepted read stored unconfirmed held:0",
         ),
         (
-            include_str!("../../cases/outages/dynamodb-2025.yaml").to_owned(),
+            include_str!("../../../../tests/cases/outages/dynamodb-2025.yaml").to_owned(),
             3,
             "accepted ok replaced:w4 stored held:0",
         ),
@@ -107,7 +106,9 @@ fn a_write_is_followed_to_whatever_end_it_has() {
 
 #[test]
 fn a_condition_refuses_the_older_write_that_came_later() {
-    for timeline in runs(include_str!("../../cases/outages/dynamodb-2025.yaml")) {
+    for timeline in runs(include_str!(
+        "../../../../tests/cases/outages/dynamodb-2025.yaml"
+    )) {
         let subject = DiagnosisSubject::worst(&timeline).expect("a lost update");
         let findings = Diagnosis::new(&timeline, &subject).finish();
         let named = findings.fixes.named.first().expect("a fix");
@@ -127,7 +128,7 @@ fn a_condition_refuses_the_older_write_that_came_later() {
 /// No copy vanishes without a cause, in any protocol.
 #[test]
 fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {
-    for (name, _) in laggard_testkit::sample(builtin_presets(), 3) {
+    for name in laggard_testkit::sample(preset_names(), 3) {
         let scenario = Arc::new(built_in(name));
         if scenario.workload.is_some() {
             continue;

@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use laggard::cli::why_text;
 use laggard_explain::{Narrator, sentences::Detail};
+use laggard_report::why_text;
 use laggard_run::Timeline;
 use laggard_sim::{EventKind, OperationOutcome, protocol::MessageKind, scenario::Scenario};
 use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
