@@ -190,7 +190,8 @@ fn trace_back(
     let is_text = |at| texts(layout(moment)).any(|(area, _)| area.contains(at));
     let symbol = |at: Position| moment.buffer.cell(at).map_or("", |cell| cell.symbol());
     let mut path = vec![tip];
-    let (mut at, mut is_rising) = (tip, false);
+    let mut at = tip;
+    let mut is_rising = false;
     loop {
         at = if is_rising {
             Position::new(at.x, at.y - 1)

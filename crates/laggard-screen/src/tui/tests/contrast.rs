@@ -13,7 +13,7 @@ use super::{
     driver::{Driver, rows},
     pictures::states,
     play_sample,
-    walk::Law,
+    walk::{Law, LawResult},
 };
 use crate::{presets::builtin_presets, tui::state::View};
 
@@ -35,7 +35,7 @@ pub(crate) const MEASURABLE_THEMES: [Theme; 4] = [
 
 /// Returns the first cell whose text cannot be read, with the screen. A theme without colours or
 /// with the user's own 16 always passes.
-pub(crate) fn check_contrast(buffer: &Buffer, theme: Theme) -> Result<(), String> {
+pub(crate) fn check_contrast(buffer: &Buffer, theme: Theme) -> LawResult {
     if theme.kind == ThemeKind::Mono || theme.depth < ColourDepth::Indexed {
         return Ok(());
     }

@@ -100,7 +100,8 @@ fn each_latency_on_the_screen_is_the_time_that_the_links_take() {
             for tab in 0..4 {
                 walker.give(Input::Look);
                 let moment = walker.moment().expect("a frame");
-                let (screen, range) = (moment.rows().join("\n"), range_of_links(moment));
+                let screen = moment.rows().join("\n");
+                let range = range_of_links(moment);
                 let context = format!("{typed}, tab {tab}: {range}\n{screen}");
                 assert!(!screen.contains(['%']) || tab == 3, "{context}");
                 assert!(!screen.contains("latency ×"), "{context}");

@@ -98,7 +98,9 @@ fn has_the_same_sides(moment: &Moment) -> LawResult {
 }
 
 fn draws_the_sides(moment: &Moment, groups: &BTreeSet<Vec<NodeId>>) -> LawResult {
-    let (snapshot, diagram, layout) = (&moment.newest, diagram(moment), layout(moment));
+    let snapshot = &moment.newest;
+    let diagram = diagram(moment);
+    let layout = layout(moment);
     let is_present = |state: &State| {
         state
             .sides
@@ -174,7 +176,8 @@ fn draws_the_sides(moment: &Moment, groups: &BTreeSet<Vec<NodeId>>) -> LawResult
 
 /// Returns the losses of the focused key since its last write. Those of a workload are only counted.
 fn losses(snapshot: &Snapshot) -> Vec<&Anomaly> {
-    let (ledger, key) = (snapshot.run().ledger(), snapshot.focus.key);
+    let ledger = snapshot.run().ledger();
+    let key = snapshot.focus.key;
     let since = ledger.records(key).last().map_or(0, |it| it.accepted.step);
     let is_loss = |it: &&Anomaly| {
         let mut lost = snapshot.findings.losses.iter();

@@ -35,7 +35,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use strum::{EnumCount, VariantArray};
 
 use self::{
-    breach::Breach,
+    breach::{Breach, BreachReport},
     start::{DESIGNS, OPENINGS, pick},
     walker::Counts,
 };
@@ -246,13 +246,17 @@ impl Kind {
 
     /// Returns how often each law has applied, or else a report of each broken law. The walks are
     /// played once, whichever test asks first.
-    fn counts(self) -> &'static Result<Counts, String> {
-        static WALKED: [OnceLock<Result<Counts, String>>; Kind::COUNT] =
+    fn counts(self) -> &'static Result<Counts, BreachReport> {
+        static WALKED: [OnceLock<Result<Counts, BreachReport>>; Kind::COUNT] =
             [const { OnceLock::new() }; Kind::COUNT];
         WALKED[self as usize].get_or_init(|| self.walk_from_each_start(&UNICODE, &LAWS))
     }
 
-    fn walk_from_each_start(self, glyphs: &'static Glyphs, laws: &[Law]) -> Result<Counts, String> {
+    fn walk_from_each_start(
+        self,
+        glyphs: &'static Glyphs,
+        laws: &[Law],
+    ) -> Result<Counts, BreachReport> {
         let mut rng = TestRng::seed_from_u64(rng().random::<u64>() ^ self as u64);
         let mut counts = Counts::new();
         let mut moments = 0;
@@ -274,7 +278,7 @@ impl Kind {
         if found.is_empty() {
             Ok(counts)
         } else {
-            Err(report_each_law_once(found, laws))
+            Err(BreachReport(report_each_law_once(found, laws)))
         }
     }
 
@@ -419,7 +423,7 @@ fn reports_the_broken_law_with_keys_that_break_it_again() {
     let start = Start::built_in("favorite-color");
     let keys =
         parse(r#"(resize 120x36); 3 r; W "7 key=x" Enter; Tab×4; (300 ms); (click 1,1) 2 r; P;"#);
-    let report =
+    let BreachReport(report) =
         Walker::walk(&start, &laws, |walker| walker.give_all(&keys)).expect_err("a breach");
     let beginning = r#"This law is broken: no read is stale
 1 stale read

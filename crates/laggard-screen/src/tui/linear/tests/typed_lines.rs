@@ -136,7 +136,8 @@ impl Outcome {
     /// Returns the kind of name that the commands do not treat as `words` say.
     fn misused_name(&self, words: &[String], snapshot: &Snapshot) -> Option<&'static str> {
         let has = |name: &str| words.iter().any(|word| word == name);
-        let (mut nodes, mut links) = (BTreeSet::new(), self.changed_links.clone());
+        let mut nodes = BTreeSet::new();
+        let mut links = self.changed_links.clone();
         // The names in a value are a part of that value.
         let mut used = self.new_run.clone().unwrap_or_default();
         for command in &self.commands {
@@ -235,13 +236,12 @@ fn in_line_mode(start: &str, line: &str) -> Outcome {
 fn a_line_touches_exactly_what_it_names_and_does_the_same_in_both_places() {
     let file: Value = serde_yaml::from_str(include_str!("../../phrases.yaml")).expect("YAML");
     let mut rng = rng();
-    let (mut breaches, mut acting) = (Vec::new(), 0);
+    let mut breaches = Vec::new();
+    let mut acting = 0;
     let count = runs(120, 600);
     for _ in 0..count {
-        let (start, words) = (
-            STARTS.choose(&mut rng).expect("a start"),
-            random_line(&file, &mut rng),
-        );
+        let start = STARTS.choose(&mut rng).expect("a start");
+        let words = random_line(&file, &mut rng);
         let line = words.join(" ");
         let Some((outcome, before)) = on_screen(start, &line) else {
             continue;
@@ -306,7 +306,8 @@ fn set_with_a_label_and_a_value_gives_the_run_that_value() {
             let all = choices.iter().map(|it| (&*it.label, it)).chain([next]);
             for (typed, choice) in sample(all.filter(|(_, it)| it.change.is_some()), 1) {
                 let (mut repl, _) = open();
-                let (line, mut answer) = (format!("set {} {typed}", row.name()), String::new());
+                let line = format!("set {} {typed}", row.name());
+                let mut answer = String::new();
                 let _ = repl.execute(&line, &mut |text| answer += text);
                 let after = repl.snapshot();
                 let mut values = row.all_choices(&repl.ui, &after).into_iter();

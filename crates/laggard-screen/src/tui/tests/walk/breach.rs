@@ -12,6 +12,11 @@ use super::{
 /// The name under which a panic is reported, whether of the screen or of a law.
 pub(super) const NO_PANIC: &str = "nothing panics";
 
+/// The text that tells a developer which laws are broken, and which keys break them.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(crate) struct BreachReport(pub(super) String);
+
 pub(crate) struct Breach {
     pub(super) law: &'static str,
     pub(super) why: String,

@@ -9,7 +9,7 @@ use std::{
 use laggard_testkit::limit_work_of_case;
 
 use super::{
-    breach::{Breach, NO_PANIC},
+    breach::{Breach, BreachReport, NO_PANIC},
     input::Input,
     known_faults::KnownFault,
     law::Law,
@@ -66,13 +66,15 @@ impl<'a> Walker<'a> {
         start: &Start,
         laws: &'a [Law],
         play: impl FnOnce(&mut Self),
-    ) -> Result<Counts, String> {
+    ) -> Result<Counts, BreachReport> {
         let walker = Self::play(start, laws, play);
         if walker.breaches.is_empty() {
             return Ok(walker.counts);
         }
         let report = |breach: Breach| breach.shrunk(start, laws).report(start);
-        Err(walker.breaches.into_iter().map(report).collect())
+        Err(BreachReport(
+            walker.breaches.into_iter().map(report).collect(),
+        ))
     }
 
     /// Works like [`Self::walk`], but returns the walker with its breaches as they were found.
@@ -127,7 +129,7 @@ impl<'a> Walker<'a> {
         self.inputs.push(input.clone());
         match input {
             Input::Look => self.look(),
-            _ => self.driver.perform(&input),
+            other => self.driver.perform(&other),
         }
     }
 
