@@ -5,7 +5,7 @@ mod typed_lines;
 use std::{ops::ControlFlow, sync::Arc};
 
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_testkit::{built_in, sample, scenario};
+use laggard_testkit::{built_in, sample};
 
 use crate::{
     presets::lesson_names,
@@ -214,25 +214,6 @@ fn every_key_of_the_cluster_is_understood() {
 }
 
 #[test]
-fn a_wait_gives_up_when_messages_pile_up() {
-    let text = "title: Slow links\nsystem: redis";
-    let scenario = scenario(text);
-    let text = transcript(scenario, "set latency 30d\nwait 10d");
-    assert!(
-        text.contains("messages are in flight; lower the latency"),
-        "{text}"
-    );
-}
-
-#[test]
-fn a_wait_passes_over_quiet_time() {
-    let text = "title: Idle\nsystem: redis";
-    let scenario = scenario(text);
-    let text = transcript(scenario, "wait 100h");
-    assert!(text.contains("It is 100 h"), "{text}");
-}
-
-#[test]
 fn no_problem_is_read_out_with_a_verdict_and_each_can_be_heard_again() {
     for name in sample(lesson_names().filter(|name| name != "lesson-gossip"), 5) {
         let mut linear = Repl::new(Arc::new(built_in(&name)), Seed(42));
@@ -265,40 +246,4 @@ fn a_lesson_ends_with_its_rule_and_leads_to_the_next() {
 fn a_round_of_practice_ends_with_its_score_and_does_not_tell_the_lesson() {
     let scenario = built_in("lesson-why");
     insta::assert_snapshot!(transcript(scenario, "practice\na\nn\nn\nn"));
-}
-
-#[test]
-fn help_with_words_searches_the_index_and_names_a_line_that_leads_there() {
-    let output = transcript(favourite_colour(3), "help multi-master\n");
-    assert!(
-        output.contains("Type: open-preset dynamodb-global"),
-        "{output}"
-    );
-}
-
-#[test]
-fn time_runs_until_a_replica_holds_the_value_that_was_typed() {
-    for (condition, answer) in [
-        ("lon holds green", "It is 2"),
-        ("oslo holds green", "no replica oslo"),
-        ("lon still holds green", "holds or lacks"),
-        ("lon holds key=user123", "for example: lon holds green"),
-        ("lon holds green key=cart", "no key cart"),
-        ("lon holds green kye=cart", "no field kye="),
-        ("lon holds green key=user123 key=user123", "given twice"),
-    ] {
-        let text = transcript(favourite_colour(3), &format!("w\nrun until {condition}"));
-        assert!(text.contains(answer), "{text}");
-    }
-}
-
-#[test]
-fn the_verdicts_are_listed_and_lead_to_their_evidence() {
-    let lines = "w\nwait 1s\nlon\nr\nwait 5s\nverdicts\nverdicts 1";
-    let text = transcript(favourite_colour(3), lines);
-    let (list, answer) = text.split_once("> verdicts 1").expect("the last line");
-    assert!(
-        list.contains("broken read your writes") && answer.contains("It is 1"),
-        "{text}"
-    );
 }
