@@ -20,11 +20,12 @@ use ratatui::{
     layout::{Rect, Size},
 };
 
-use self::input::{Input, event_of};
+use self::input::{Input, event_of, parse};
 use super::{
     app::respond,
     files::resume::SessionResumer,
     frame::draw::present,
+    keys::KeymapLayer,
     state::{Effect, Ui},
 };
 use crate::presets::find_in_place_of;
@@ -74,6 +75,26 @@ impl Driver {
     /// Draws a frame, and returns the text of each of its rows.
     pub fn look(&mut self) -> Vec<String> {
         rows(&self.buffer(self.size.width, self.size.height))
+    }
+
+    /// Plays the script on, with the answer `a` to each question, until it says a sentence or
+    /// question that has `words`. Returns that text, or `None` if the script ends first.
+    pub fn play_script_until(&mut self, words: &str) -> Option<String> {
+        for _ in 0..self.snapshot().script.steps {
+            let is_asked = self.ui.layer() == KeymapLayer::Question;
+            for input in parse(if is_asked { "a Enter" } else { "n" }) {
+                self.perform(&input);
+            }
+            while self.snapshot().script.waits_for.is_some() && self.snapshot().clock.is_running() {
+                self.wait(500);
+            }
+            if let Some(said) = &self.snapshot().script.said
+                && said.text().contains(words)
+            {
+                return Some(said.text().to_owned());
+            }
+        }
+        None
     }
 
     /// Does the event loop's part of opening a preset. Its other effects leave the run as it is.

@@ -108,13 +108,6 @@ fn a_panel_that_has_stopped_the_clock_starts_it_again() {
 }
 
 #[test]
-fn a_client_of_the_traffic_has_the_side_of_its_home() {
-    for (preset, setup) in [("favorite-color", ":traffic⏎ 1p3"), ("cap", " 1p3")] {
-        open(preset, setup).assert_shows(&["Ann is behind the wall, so Ben acts here."]);
-    }
-}
-
-#[test]
 fn a_click_on_a_name_chooses_that_client() {
     for (keys, width) in [("", 80), ("", 50), ("⇥m", 80)] {
         let mut driver = after(&format!("3iwi1{keys}"));

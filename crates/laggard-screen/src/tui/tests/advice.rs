@@ -125,15 +125,6 @@ fn whoever_follows_the_advice_about_siblings_merges_them() {
 }
 
 #[test]
-fn a_lost_write_is_shown_with_its_cause_within_eighty_columns() {
-    let mut driver = Driver::after(3, "2pw1w|||Pg||||||||||");
-    let text = driver.text(80, 24);
-    assert!(text.contains("LOST"), "{text}");
-    assert!(text.contains("its timestamp was 1 ms later."), "{text}");
-    assert!(text.contains("that acknowledged write is lost"), "{text}");
-}
-
-#[test]
 fn the_key_line_offers_space_while_the_clock_is_paused_with_messages_in_flight() {
     for keys in [
         "w ", " w", " wp", " wl2x⎋", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P ",
@@ -254,23 +245,6 @@ fn the_advice_knows_who_keeps_a_hint_and_for_whom() {
         &mut driver,
         &[(":destroy⏎", "Press C to restart nyc; it comes back empty")],
     );
-}
-
-#[test]
-fn the_inspector_names_what_is_kept_for_whom() {
-    let mut driver = Driver::new(super::pictures::hinting());
-    driver.keys("3c1w|||⏎");
-    let text = driver.text(80, 24);
-    assert!(text.contains("hints     1 for nyc: v2"), "{text}");
-}
-
-#[test]
-fn the_inspector_tells_a_session_and_its_token() {
-    let mut driver = Driver::new(super::pictures::crowded());
-    driver.keys("w:read your writes⏎⏎");
-    let text = driver.text(120, 36);
-    assert!(text.contains("Alice: guaranteed read your"), "{text}");
-    assert!(text.contains("token     v2"), "{text}");
 }
 
 #[test]

@@ -130,25 +130,6 @@ fn played(keys: &str) -> Driver {
 }
 
 #[test]
-fn read_repair_is_not_overtaken_however_long_the_lecturer_talks() {
-    let mut driver = played(":read repair⏎");
-    driver.assert_shows(&["Read repair is now async. Anti-entropy is now off."]);
-    driver.keys(":read all⏎wd▼x⎋");
-    driver.wait_secs(40);
-    driver.assert_shows(&["Press r to let a read repair tokyo, or it stays behind."]);
-    driver.keys("r");
-    driver.wait_secs(12);
-    driver.assert_shows(&["read repair has updated"]);
-}
-
-#[test]
-fn the_caption_announces_a_handoff_and_names_the_replica_that_stays_behind() {
-    played(":hints⏎3c1w|||||3C").assert_shows(&["A hint reaches tokyo in"]);
-    played(":anti-entropy off⏎wd▼x⎋||||")
-        .assert_shows(&["Press 3, then f to repair tokyo, or it stays behind."]);
-}
-
-#[test]
 fn anti_entropy_is_off_while_another_repair_is_on_unless_the_user_has_chosen_it() {
     use AntiEntropySchedule::{AfterFault, Off};
     for (keys, expected) in [

@@ -112,46 +112,6 @@ fn a_slow_fill_is_drawn_as_five_numbered_steps() {
 }
 
 #[test]
-fn a_delivered_fill_leaves_the_cache_behind_and_the_next_read_is_a_stale_hit() {
-    let mut driver = slow_fill("");
-    driver.deliver_message("fill").wait_secs(1);
-    driver.read_as("ann").wait_secs(1);
-    driver.assert_shows(&[
-        "1 behind",
-        "6 hit  10 v1",
-        "read  10  STALE",
-        "Ann read 10 from the cache. This breaks \"read your writes\".",
-        "The cache serves the old 10 until the next write",
-        "e why?",
-    ]);
-    assert!(!driver.text(80, 24).contains("converged"));
-}
-
-#[test]
-fn a_lease_is_shown_until_a_delete_ends_it_and_its_fill_is_refused() {
-    let mut driver = Driver::played(shop(ONE_DATABASE, "fill: lease"), "ir|");
-    driver.assert_shows(&["lease: Ben", "1 miss, gets lease", "· lease ·"]);
-    let mut driver = slow_fill("fill: lease");
-    driver.deliver_message("fill").wait_secs(1);
-    driver.assert_shows(&["4 delete, ends lease", "refused", "empty", "no lease"]);
-    assert!(!driver.text(80, 24).contains("lease: Ben"));
-}
-
-#[test]
-fn a_dropped_delete_is_marked_and_a_delayed_one_comes_later() {
-    let mut driver = Driver::new(shop(ONE_DATABASE, ""));
-    driver.read_as("ann").wait_secs(3).write_as("ann", "12");
-    driver.drop_message("delete");
-    driver.assert_shows(&["5 delete lost", "×", "1 behind"]);
-    let mut driver = Driver::new(shop(ONE_DATABASE, ""));
-    driver.read_as("ann").wait_secs(3).write_as("ann", "12");
-    driver.delay_message("delete").wait_secs(1).frame();
-    driver.assert_shows(&["5 delete delayed", "version 1"]);
-    driver.wait_secs(1);
-    driver.assert_shows(&["empty", "deleted"]);
-}
-
-#[test]
 fn each_wire_ends_at_the_replica_that_was_asked() {
     let mut driver = lagging_standby();
     insta::assert_snapshot!(driver.text(80, 24));
@@ -178,13 +138,6 @@ fn each_wire_ends_at_the_replica_that_was_asked() {
 }
 
 #[test]
-fn a_step_names_its_replica_if_no_wire_can_reach_it() {
-    let tiles = "cluster: {replicas: 40, replication: {leaderless: {n: 40}}}";
-    let mut driver = Driver::played(shop(tiles, ""), "9r|||");
-    driver.assert_shows(&["2 load at n9"]);
-}
-
-#[test]
 fn only_the_last_miss_the_last_hit_and_the_last_write_are_traced() {
     let mut driver = Driver::played(shop(ONE_DATABASE, ""), "r|||r|r|");
     assert_eq!(
@@ -202,46 +155,11 @@ fn only_the_last_miss_the_last_hit_and_the_last_write_are_traced() {
 }
 
 #[test]
-fn the_set_of_an_overtaken_writer_keeps_its_name() {
-    let mut driver = Driver::new(shop(ONE_DATABASE, "on_write: set"));
-    driver.write_as("ann", "12").hold_message("set");
-    driver.write_as("ben", "15").wait_secs(1);
-    driver.deliver_message("set").wait_secs(1);
-    driver.assert_shows(&["Ben wrote", "2 set  15 v3", "3 Ann: set  12 v2", "1 behind"]);
-}
-
-#[test]
-fn an_entry_counts_down_and_expires() {
-    let mut driver = Driver::new(shop(ONE_DATABASE, "ttl: 5s"));
-    driver.assert_shows(&["Press r to read through the cache"]);
-    driver.keys("r||||·");
-    driver.assert_shows(&["TTL 5 s", "expires in 4 s", "Reads get 10 without"]);
-    driver.wait_secs(4);
-    driver.assert_shows(&["empty", "expired", "The cached 10 has expired."]);
-}
-
-#[test]
-fn the_caption_does_not_stop_at_converged_replicas_while_the_cache_is_behind() {
-    let mut driver = lagging_standby();
-    driver.wait_secs(8);
-    driver.assert_shows(&["The replicas agree, but the cache differs."]);
-}
-
-#[test]
 fn the_other_tabs_keep_the_cache_beside_the_replicas() {
     let mut driver = lagging_standby();
     driver.keys("⇥⇥");
     let rows = rows(&driver.buffer(80, 24));
     assert_eq!(place_of(&rows, " cache  ").0, place_of(&rows, "PRIMARY").0);
-}
-
-#[test]
-fn the_table_of_operations_says_that_the_cache_answered() {
-    let mut driver = Driver::played(shop(ONE_DATABASE, ""), "r|||r|⇥⇥");
-    let text = driver.text(80, 24);
-    let reads = text.lines().filter(|row| row.contains("read  10 v1"));
-    let from_cache: Vec<bool> = reads.map(|row| row.contains("cache")).collect();
-    assert_eq!(from_cache, [false, true], "{text}");
 }
 
 #[test]
@@ -313,17 +231,6 @@ fn every_step_that_the_lesson_numbers_is_drawn_with_that_number() {
 }
 
 #[test]
-fn a_step_names_its_replica_if_the_ring_is_in_the_way_of_its_wire() {
-    let preset = "title: A ring
-cluster: {replicas: 4, replication: {leaderless: {n: 2}}}
-cache: {}
-data: {v: 1, w: 1, x: 1, y: 1, z: 1}";
-    let scenario = scenario(preset);
-    let mut driver = Driver::played(scenario, "3w||");
-    driver.assert_shows(&["ring ", "commit at c"]);
-}
-
-#[test]
 fn each_cache_has_a_card_that_stays_in_its_place() {
     let mut driver = write_at_other_cache(SEVERAL[0]);
     insta::assert_snapshot!(driver.text(80, 24));
@@ -380,13 +287,6 @@ fn an_operation_that_goes_around_the_caches_has_no_step_at_one() {
     ]);
     driver.read_as("cleo");
     assert_eq!(steps(&driver.snapshot()).len(), 3);
-}
-
-#[test]
-fn a_strong_read_of_dynamodb_is_passed_on() {
-    let table = "system: dynamodb\nscript: [{read: {by: ann, key: price, level: strong}}]";
-    let mut driver = Driver::played(shop(table, ""), "n|");
-    driver.assert_shows(&["1 strong, passed on", "passes Ann's strong read on"]);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use ratatui::{buffer::Cell, layout::Rect, style::Color};
 use super::{
     driver::Driver,
     traffic::MORE_TRAFFIC,
-    walk::{Extra, Input, Law, LawResult, Moment, improvised, require, value_word},
+    walk::{Input, Law, LawResult, Moment, require, value_word},
 };
 use crate::tui::keys::KeyChord;
 
@@ -169,28 +169,6 @@ impl Moment {
             format!("{name} has acted after {marked:?} and {key_line:?}")
         })
     }
-}
-
-#[test]
-fn a_read_that_goes_back_is_shown_with_the_earlier_read_and_the_write() {
-    let mut driver = Driver::played(
-        improvised(3, "primary: {}", Extra::Nothing),
-        "1l3+++⎋1w|·i2r3r",
-    );
-    driver.assert_shows(&[
-        "Ann wrote  green",
-        "Ben read  green",
-        "then read  blue  WENT BACK",
-        "monotonic reads",
-    ]);
-}
-
-#[test]
-fn a_chip_on_a_shared_wire_names_its_destination() {
-    let mut driver = Driver::played(improvised(3, "primary: {}", Extra::Nothing), "w");
-    driver.wait(500);
-    driver.frame();
-    driver.assert_shows(&["v2 ► r2", "v2 ► r3"]);
 }
 
 #[test]

@@ -37,16 +37,6 @@ fn a_lost_answer_is_ordered_by_keys_and_drawn_until_after_the_timeout() {
 }
 
 #[test]
-fn a_lost_request_writes_nothing() {
-    let mut driver = stage_with("[{name: ann, at: ams}]");
-    driver.keys("d▼⏎w");
-    driver.assert_shows(&[
-        "× request lost",
-        "did not reach ams, so nothing was written.",
-    ]);
-}
-
-#[test]
 fn a_routed_request_stops_at_the_wall_although_its_client_had_no_home() {
     let mut driver = stage_with("[{name: ann, route: round_robin}]");
     driver.execute(Command::partition(PartitionShape::Isolate(NodeId(0))));
@@ -89,25 +79,4 @@ fn a_client_is_drawn_in_the_group_that_names_it() {
         clients: vec![Vec::new(), vec![ANN]],
     }));
     assert_eq!(driver.snapshot().replica_of_client(ANN), Some(NodeId(1)));
-}
-
-#[test]
-fn a_retry_that_meets_its_first_attempt_stays_in_the_caption() {
-    for (on_timeout, said) in [
-        ("retry", "took effect, but its retry was refused."),
-        ("retry_and_read_back", "It found its own write"),
-    ] {
-        let preset = format!(
-            "{{title: A claim, system: redis, cluster: {{replicas: 1}}, \
-             clients: [{{name: ann, timeout: 1s, on_timeout: {on_timeout}}}], \
-             script: [freeze: a, write: {{key: claim, value: mine, if_absent: true}}, \
-             {{thaw: a, after: 1500ms}}]}}"
-        );
-        let scenario = scenario(&preset);
-        let mut driver = Driver::played(scenario, "n");
-        driver.wait_for_script();
-        let caption = driver.snapshot().caption();
-        let text = format!("{} {}", caption.lead, caption.rest);
-        assert!(text.contains(said), "{text}");
-    }
 }

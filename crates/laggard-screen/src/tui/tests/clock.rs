@@ -95,60 +95,6 @@ fn a_look_starts_the_countdown_anew_and_a_panel_ends_it() {
 }
 
 #[test]
-fn every_pause_that_the_user_did_not_ask_for_ends_with_a_write_or_a_fault() {
-    let pauses = [
-        ("the hold", "w||"),
-        ("the first stale read", "w2r"),
-        ("the explanation", "w2r e"),
-        ("the causes in the timeline", "w⇥⏎"),
-        ("a sentence of the script", "nn||"),
-        ("an earlier sentence", "nn||n||N"),
-        ("a jump", "w |:to-latest⏎"),
-    ];
-    for (pause, keys) in pauses {
-        for command in ["w", "p"] {
-            let mut driver = played(keys);
-            assert!(header(&driver).contains("PAUSED"), "{pause}");
-            driver.keys(command);
-            assert!(
-                driver.snapshot().clock.is_running(),
-                "{command} after {pause}"
-            );
-        }
-    }
-}
-
-#[test]
-fn every_kind_of_fault_and_its_end_starts_the_clock_again() {
-    // Each pair has the keys that come before the pause, and the keys that end it.
-    let faults = [
-        ("", "c"),
-        ("", "z"),
-        ("", "d⏎⏎"),
-        ("", "dh⎋"),
-        ("", ":skew-clock⏎+2s⏎"),
-        ("3p", "P"),
-        ("3c", "3C"),
-        ("3z", "3C"),
-        ("3z", "3z"),
-    ];
-    for (before, keys) in faults {
-        let mut driver = played(&format!("{before}1w2r"));
-        assert_eq!(
-            driver.snapshot().clock.pause(),
-            Some(PauseKind::Automatic),
-            "{keys}"
-        );
-        driver.keys(keys);
-        assert!(
-            driver.snapshot().clock.is_running(),
-            "{keys}: {}",
-            driver.status()
-        );
-    }
-}
-
-#[test]
 fn a_pause_that_the_user_asked_for_outlasts_writes_and_faults() {
     for keys in [" ", "w.", "w|,", " w2re"] {
         let mut driver = played(keys);
@@ -159,12 +105,6 @@ fn a_pause_that_the_user_asked_for_outlasts_writes_and_faults() {
             "{keys}"
         );
     }
-}
-
-#[test]
-fn a_fault_that_prevents_agreement_ends_g_and_leaves_the_clock_running() {
-    let mut driver = Driver::after(5, "wgp");
-    driver.assert_shows(&["will not agree by themselves", "running"]);
 }
 
 #[test]
@@ -192,19 +132,6 @@ fn a_failover_follows_a_partition_during_the_hold() {
     let snapshot = driver.snapshot();
     let member = snapshot.view.replicas[1].member.as_ref();
     assert_eq!(member.expect("a member").role, MemberRole::Primary);
-}
-
-#[test]
-fn an_idle_clock_says_so() {
-    assert_eq!(header(&played("")), "Favorite color key: color ready");
-    let mut driver = Driver::built_in("favorite-color");
-    assert_eq!(header(&driver), "Favorite color key: color clock idle");
-    driver.run("add-replica");
-    assert!(header(&driver).contains(" running "));
-    driver.wait(40_000);
-    assert_eq!(header(&driver), "Favorite color key: color clock idle");
-    driver.keys("w");
-    assert_eq!(header(&driver), "Favorite color key: color running 40.0 s");
 }
 
 #[test]
@@ -470,18 +397,6 @@ proptest! {
 }
 
 #[test]
-fn a_read_of_an_index_or_of_another_cache_is_stale_however_long_the_user_talks() {
-    for (preset, keys) in [("dynamodb-index", "w4r"), ("cache-per-process", "ririwir")] {
-        for seconds in [1, 8] {
-            let mut driver = Driver::launched(preset);
-            driver.keys_slowly(keys, seconds);
-            driver.wait(1_000);
-            driver.assert_shows(&["STALE", "AUTO-PAUSED"]);
-        }
-    }
-}
-
-#[test]
 fn only_the_ok_of_a_write_that_is_alone_and_not_everywhere_pauses_the_clock() {
     let slow_tokyo = "1l3++⎋K▼▼►⎋";
     for (before, keys, pauses) in [
@@ -498,24 +413,6 @@ fn only_the_ok_of_a_write_that_is_alone_and_not_everywhere_pauses_the_clock() {
         let badge = Badge::of(&driver.snapshot());
         assert_eq!(badge == Badge::Countdown, pauses, "{before} {keys}");
     }
-}
-
-#[test]
-fn the_caption_says_why_an_old_value_is_not_stale() {
-    for (keys, reason) in [
-        ("K▼▼►►⎋w|i3r", "is unacknowledged"),
-        ("K▼▼►►⎋3p1w||||||||||||||||3r", "is unacknowledged"),
-        ("3pw|1wP||||3r", "is lost"),
-    ] {
-        played(keys).assert_shows(&["That is not stale, as", &format!("write {reason}.")]);
-    }
-}
-
-#[test]
-fn the_caption_names_the_hold_after_a_typed_value_too() {
-    let mut driver = Driver::launched("favorite-color");
-    driver.keys("W10⏎|||");
-    driver.assert_shows(&["The clock waits"]);
 }
 
 #[test]

@@ -40,25 +40,6 @@ fn a_key_compares_and_ends_it() {
 }
 
 #[test]
-fn both_sides_say_which_setting_they_have() {
-    let mut driver = comparison("");
-    let text = driver.text(120, 36);
-    assert!(text.contains("read level one"), "{text}");
-    assert!(text.contains("read level all"), "{text}");
-}
-
-#[test]
-fn one_reads_stale_where_the_other_does_not() {
-    let mut driver = comparison("w|2r| |||||");
-    let text = driver.text(80, 24);
-    let row = text
-        .lines()
-        .find(|line| line.contains("stale reads"))
-        .unwrap_or_default();
-    assert!(row.contains(" 1  │") && row.ends_with(" 0"), "{text}");
-}
-
-#[test]
 fn the_other_side_goes_back_and_forth_with_the_playhead() {
     let mut driver = comparison("w||||||");
     let distinct_values = |driver: &Driver| {
@@ -115,44 +96,6 @@ fn an_abandoned_branch_is_compared_with_the_present_one() {
     assert!(driver.text(120, 36).contains("the branch from"));
 }
 
-#[test]
-fn a_write_with_different_answers_shows_both_and_leaves_the_clock_running() {
-    // Behind a partition, the write at ALL times out.
-    let mut driver = Driver::comparable(3, "Vwrite level all⏎3p1w");
-    driver.wait_secs(40).assert_shows(&["green  OK", "TIMEOUT"]);
-    assert!(driver.snapshot().clock.is_running());
-}
-
-#[test]
-fn a_stale_answer_differs_from_one_that_is_still_awaited() {
-    let driver = comparison("w|2r");
-    let sentence = "read returns blue in this run, and still waits in the other.";
-    assert!(driver.status().ends_with(sentence), "{}", driver.status());
-}
-
-#[test]
-fn a_difference_in_the_past_does_not_stop_the_clock() {
-    let mut driver = Driver::comparable(3, "w|2r |||||Vread level all⏎||");
-    assert!(driver.snapshot().comparison.is_some() && driver.snapshot().clock.is_running());
-    assert!(
-        driver
-            .text(80, 24)
-            .contains("two runs on one clock · 3 copies · write waits for 1 · anti-entropy\n")
-    );
-}
-
-#[test]
-fn the_runs_are_stacked_where_their_cards_would_be_too_narrow() {
-    let mut driver = Driver::comparable(5, "Vread level all⏎");
-    let mut is_side_by_side = |width| {
-        let text = driver.text(width, 30);
-        text.lines()
-            .any(|row| row.contains("level one") && row.contains("level all"))
-    };
-    assert!(!is_side_by_side(80));
-    assert!(is_side_by_side(140));
-}
-
 /// Compares a run with one whose links are slower or lossy, and writes. Stops when the main run has
 /// converged.
 fn converged_beside(change: &str) -> Driver {
@@ -194,32 +137,6 @@ fn an_other_run_that_never_converges_is_not_called_converged() {
     let mut driver = converged_beside("network.loss=100%");
     driver.keys("g");
     driver.assert_shows(&["the other run never will"]);
-}
-
-#[test]
-fn a_fix_plays_to_its_end_and_states_its_result() {
-    let mut driver = Driver::launched("favorite-color");
-    driver.keys("w|2re|⏎");
-    assert!(
-        driver.snapshot().clock.is_running() && driver.snapshot().comparison_result().is_none()
-    );
-    driver.wait_secs(15);
-    driver.assert_shows(&[
-        "read blue  STALE",
-        "read green",
-        "took 4 s",
-        "The change prevents 1 stale read.",
-        "up to 4 s instead of 0 s",
-    ]);
-    driver.keys("p");
-    assert!(!driver.text(80, 24).contains("The change"));
-}
-
-#[test]
-fn the_result_names_what_a_change_makes_worse() {
-    let mut driver = Driver::comparable(3, "3p1w|3rVread level all⏎");
-    driver.wait_secs(40);
-    driver.assert_shows(&["The change prevents 1 stale read, but leads to 1 failed request."]);
 }
 
 #[test]

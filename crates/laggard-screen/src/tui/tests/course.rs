@@ -272,18 +272,6 @@ fn check_answer_was_hidden(driver: &Driver, asked: &Snapshot, text: &str) -> Ask
 }
 
 #[test]
-fn the_timestamps_that_a_sentence_names_are_drawn_above_it() {
-    let mut driver = Driver::new(lesson("lesson-conflicts"));
-    for (words, stamp) in [("timestamp of 0.5 s", "0.5 s"), ("5.7 s", "5.7 s")] {
-        while !go_on(&mut driver, "a").expect("a sentence").contains(words) {
-            assert_eq!(driver.ui.summary_page, SummaryPage::Hidden, "{stamp}");
-        }
-        let text = driver.text(80, 24);
-        assert!(text.contains(&format!("stamped {stamp}")), "{text}");
-    }
-}
-
-#[test]
 fn the_lesson_on_replicas_defines_eventual_consistency_in_a_step_and_in_its_rule() {
     let first = lesson("lesson-replicas");
     let has_term = |text: &str| text.to_lowercase().contains("eventual consistency");

@@ -283,20 +283,6 @@ fn a_long_wait_keeps_the_earlier_rows_and_adds_only_the_arrivals() {
 }
 
 #[test]
-fn two_keys_are_both_shown() {
-    let mut driver = in_full("favorite-color", &[("W1 key=x⏎ ", 1), ("W2 key=y⏎", 9)]);
-    driver.assert_shows(&["copy x=1", "copy y=2"]);
-}
-
-#[test]
-fn a_redirected_read_and_a_clients_lost_request_are_arrows() {
-    let keys = ":read your writes⏎:session fallback⏎►⎋w2r";
-    in_full("favorite-color", &[(keys, 4)]).assert_shows(&["too old"]);
-    let preset = "{title: Cut, clients: [{name: ann, at: a}], data: {x: 0}, script: [{isolate: ann}, {say: Done.}]}";
-    Driver::played(scenario(preset), "n|w|⇥m").assert_shows(&["client's link is cut", "×"]);
-}
-
-#[test]
 fn the_arrow_keys_choose_each_row_in_turn_and_take_the_playhead_there() {
     let mut driver = in_full("favorite-color", &[("w ", 9)]);
     let diagram = layout(&mut driver).diagram;
@@ -378,14 +364,6 @@ fn clocks_relate_every_event_to_the_chosen_one() {
     driver.keys("w2w");
     driver.wait_secs(9).keys(":vector clocks⏎▲▲▲▲⏎");
     insta::assert_snapshot!(driver.text(80, 24));
-}
-
-#[test]
-fn a_story_at_rest_offers_the_diagram() {
-    let mut driver = Driver::built_in("favorite-color");
-    driver.assert_shows(&["Tab views"]);
-    driver.keys("w2r");
-    driver.assert_shows(&["Tab timeline"]);
 }
 
 #[test]

@@ -215,14 +215,6 @@ data: {{user123: blue}}
         self.act_on_message(word, "hold")
     }
 
-    pub(crate) fn deliver_message(&mut self, word: &str) -> &mut Self {
-        self.act_on_message(word, "deliver")
-    }
-
-    pub(crate) fn delay_message(&mut self, word: &str) -> &mut Self {
-        self.act_on_message(word, "delay")
-    }
-
     pub(crate) fn drop_message(&mut self, word: &str) -> &mut Self {
         self.act_on_message(word, "drop")
     }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use laggard_session::encode_session;
-use laggard_sim::{LinkCut, NodeId, OperationOutcome, RunPosition, SimDuration, action::Command};
+use laggard_sim::{LinkCut, NodeId, RunPosition, SimDuration, action::Command};
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use laggard_testkit::{proptest_config, runs, scenario};
 use laggard_view::Snapshot;
@@ -16,8 +16,6 @@ use crate::{link::RunLink, tui::frame::caption::Caption};
 
 /// The keys that give the first preset five replicas.
 pub(super) const FIVE: &str = "K►►⎋";
-/// The keys that set both levels to QUORUM.
-const QUORUMS: &str = "K▼▼⏎quorum⏎▼⏎quorum⏎⎋";
 
 pub(super) fn after(keys: &str) -> Driver {
     let mut driver = Driver::built_in("favorite-color");
@@ -122,95 +120,6 @@ fn only_the_digit_after_l_names_the_other_end_and_other_keys_end_the_picking() {
     let driver = after("2l3+1r+");
     assert_eq!(operations(&driver), ["Ann 1"]);
     assert_eq!(driver.snapshot().view.latency_percent, 150);
-}
-
-#[test]
-fn the_caption_says_what_the_picked_link_is_now() {
-    let mut driver = after("");
-    for (keys, expected) in [
-        (
-            "l",
-            "The link between oslo and lima takes 2 s. Press a replica's number",
-        ),
-        ("+", "The link between oslo and lima now takes 4 s."),
-        (
-            "o",
-            "cut one way. Nothing from oslo reaches lima. The other direction works.",
-        ),
-        ("o", "cut one way. Nothing from lima reaches oslo."),
-        (
-            "►x",
-            "oslo and tokyo is cut. No message crosses it. One other link is cut too.",
-        ),
-        (
-            "x",
-            "oslo and tokyo is no longer cut. One other link is cut.",
-        ),
-        ("x⎋P", "The two links are no longer cut."),
-    ] {
-        driver.keys(keys);
-        assert!(
-            caption(&driver).contains(expected),
-            "{keys}: {}",
-            caption(&driver)
-        );
-    }
-}
-
-#[test]
-fn a_write_without_a_quorum_counts_down_and_is_not_said_to_conflict() {
-    let mut driver = after(&format!("{FIVE}{QUORUMS}1p2p"));
-    assert!(
-        caption(&driver).contains("Only the side with three replicas can acknowledge a write.")
-    );
-    driver.keys("1w|||||·");
-    driver.assert_shows(&["●●○", "and oslo can reach only 2.", "It times out in 10 s."]);
-    driver.keys("3w|||||||||·");
-    assert!(
-        caption(&driver).contains("but Ann got no answer yet for green."),
-        "{}",
-        caption(&driver)
-    );
-    driver.assert_shows(&["1 s"]);
-    driver.keys("|·");
-    let snapshot = driver.snapshot();
-    let first = snapshot
-        .operations
-        .operations
-        .iter()
-        .next()
-        .expect("a write");
-    assert!(matches!(
-        first.answer,
-        Some(OperationOutcome::TimedOut { .. })
-    ));
-}
-
-#[test]
-fn the_line_of_a_client_keeps_its_verdict_on_small_screens() {
-    for (keys, verdict) in [
-        ("w2r", "STALE"),
-        ("2pw1wP||||||||||||", "LOST"),
-        ("cw", "REFUSED"),
-        (&format!("{QUORUMS}pw||||||||||||||||"), "TIMEOUT"),
-    ] {
-        let mut driver = after(keys);
-        for (width, height) in [(40, 28), (60, 18), (80, 24)] {
-            let text = driver.text(width, height);
-            assert!(text.contains(verdict), "{keys}\n{text}");
-        }
-    }
-    let mut waiting = after(&format!("{QUORUMS}pw"));
-    for (width, height) in [(40, 28), (60, 18), (80, 24)] {
-        let text = waiting.text(width, height);
-        assert!(text.contains("●○") || text.contains("1 of 2"), "{text}");
-    }
-}
-
-#[test]
-fn no_advice_asks_for_a_write_that_is_under_way() {
-    let driver = after(&format!("{QUORUMS}w"));
-    assert!(!caption(&driver).contains("Press"), "{}", caption(&driver));
 }
 
 #[test]

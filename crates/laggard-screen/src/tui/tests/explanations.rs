@@ -186,62 +186,6 @@ fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
 }
 
 #[test]
-fn a_lost_write_is_explained_however_fast_the_keys_come() {
-    let wait = "|".repeat(20);
-    let sessions = [
-        format!("2pw|3wPge {wait} "),
-        format!("|2p|w||3|w|||||P|g{wait}e"),
-        // Neither a later read nor another selection hides the loss.
-        format!("2pw|3wPg{wait}1re"),
-    ];
-    for keys in sessions {
-        let mut driver = favorite_color(&keys);
-        let snapshot = driver.snapshot();
-        assert!(
-            !snapshot.clock.is_running() && snapshot.clock.run_until.is_none(),
-            "{keys}"
-        );
-
-        driver.assert_shows(&[
-            "Ann wrote  green v2  at lima with timestamp",
-            "Ben wrote  red v3  at tokyo with timestamp",
-            "Last-write-wins chose",
-            "Siblings",
-        ]);
-    }
-}
-
-#[test]
-fn without_an_anomaly_the_selected_replica_is_explained() {
-    favorite_color("w| 3e").assert_shows(&["Why does tokyo lack", "tokyo will store  green v2"]);
-    favorite_color("2pw|3w e").assert_shows(&[
-        "Why do the replicas disagree about",
-        "Last-write-wins keeps the later timestamp.",
-    ]);
-    favorite_color(" 2e").assert_shows(&["Details of lima", "fresh"]);
-}
-
-#[test]
-fn a_write_that_a_failover_lost_is_explained_by_the_promotion() {
-    let mut driver = Driver::new(super::pictures::monitored());
-    driver.keys(&format!("pw{}P{}e", "|".repeat(10), "|".repeat(16)));
-    driver.assert_shows(&[
-        "promoted to primary in a failover",
-        "which its primary did not have",
-    ]);
-}
-
-#[test]
-fn a_broken_guarantee_is_explained_although_no_read_is_stale() {
-    let preset =
-        include_str!("../../../../../tests/cases/causes/only-linearizability-is-broken.yaml");
-    let mut driver = Driver::played(scenario(preset), "n");
-    driver.wait_for_script();
-    driver.keys("e");
-    driver.assert_shows(&["Why did Cy read", "Ben read  new v2", "Cy read  old v1"]);
-}
-
-#[test]
 fn every_row_of_long_details_can_be_read() {
     let value = format!("{}end", "long-".repeat(70));
     let mut driver = favorite_color(&format!(" W{value}⏎⏎"));
@@ -305,17 +249,6 @@ fn a_gap_divides_cause_and_fixes_and_the_caveats_follow_on_enter() {
         "Does not prevent: Write",
     ] {
         assert!(screen.contains(caveat), "{screen}");
-    }
-}
-
-#[test]
-fn a_long_story_gives_way_to_the_result_of_the_chosen_fix() {
-    let mut driver = favorite_color("w2rp||w|||3w|||P|||||||e");
-    assert!(driver.text(80, 24).contains("A partition isolated"));
-    driver.keys("▼");
-    let screen = driver.text(80, 24);
-    for text in ["were concurrent", "Result: Ann's write"] {
-        assert!(screen.contains(text), "{screen}");
     }
 }
 

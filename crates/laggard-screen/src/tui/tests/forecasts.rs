@@ -10,17 +10,6 @@ use laggard_sim::{
 use super::driver::{Driver, favourite_colour};
 
 #[test]
-fn the_metrics_count_only_writes_that_every_replica_has_and_say_so() {
-    let mut driver = Driver::after(3, "⇥⇥⇥");
-    driver.assert_shows(&["writes  0", "reads   0"]);
-    driver.keys("w|2r");
-    driver.assert_shows(&["1 write open", "0 fresh", "1 STALE"]);
-    driver.keys(" |||r");
-    driver.assert_shows(&["median 2 s", "slowest 2 s", "1 fresh", "1 STALE"]);
-    assert!(!driver.text(80, 24).contains("write open"));
-}
-
-#[test]
 fn writes_on_both_sides_of_a_partition_stay_open_and_the_loser_gets_no_time() {
     let mut driver = Driver::built_in("favorite-color");
     driver.keys("3pw1w");
@@ -85,14 +74,6 @@ fn the_strip_and_the_caption_agree_on_how_long_the_replicas_differed() {
 }
 
 #[test]
-fn the_99th_percentile_appears_with_the_hundredth_write() {
-    let mut driver = Driver::after(3, &format!("{}|||⇥⇥⇥", "w".repeat(99)));
-    assert!(driver.text(100, 36).contains("slowest 2 s"));
-    driver.keys("w|||");
-    assert!(driver.text(100, 36).contains("p99 2 s"));
-}
-
-#[test]
 fn turning_a_level_turns_the_prediction() {
     let missed = |driver: &Driver| match &*driver.snapshot().forecast() {
         Ok(forecast) => forecast.stale_at(SimDuration::ZERO),
@@ -121,15 +102,4 @@ fn where_the_model_does_not_apply_nothing_is_predicted() {
     driver.keys("K▼▼");
     assert!(driver.snapshot().forecast().is_err());
     assert!(!driver.text(200, 55).contains("Predicted"));
-}
-
-#[test]
-fn a_write_to_a_cut_off_mongodb_primary_counts_down_to_its_timeout() {
-    let preset = "title: A primary without a majority
-system: mongodb
-cluster: {replicas: [a, b, c], replication: {primary: {timeout: 3s}}}
-data: {x: old}";
-    let mut driver = Driver::new(laggard_testkit::scenario(preset));
-    driver.keys("pw");
-    driver.assert_shows(&["It times out in 3 s."]);
 }

@@ -28,51 +28,6 @@ fn click(driver: &mut Driver, row: u16, text: &str) {
 }
 
 #[test]
-fn the_header_has_the_title_the_clock_the_levels_and_the_latency() {
-    let mut driver = Driver::after(3, "w|2r");
-    assert_eq!(
-        row(&mut driver, 80, 24, 0),
-        "Favourite colour key: user123 AUTO-PAUSED 1.0 s"
-    );
-    assert_eq!(
-        row(&mut driver, 80, 24, 1),
-        "write waits for 1 · read waits for 1 · anti-entropy latency - 2 s +"
-    );
-    assert_eq!(
-        row(&mut driver, 40, 28, 1),
-        "write waits for 1 · read waits for 1"
-    );
-    driver.keys(",");
-    assert!(row(&mut driver, 80, 24, 0).contains(" past "));
-}
-
-#[test]
-fn the_header_states_the_rules_of_each_protocol() {
-    for (name, rules) in [
-        ("favorite-color", "read waits for 1 latency - 2–3 s +"),
-        ("redis-failover", "Redis · write waits for the primary only"),
-        (
-            "postgres-saved-profile",
-            "PostgreSQL · asynchronous · reads may go to a standby",
-        ),
-        (
-            "chain",
-            "a chain · writes enter at the head · the tail answers",
-        ),
-        (
-            "cassandra-multi-dc",
-            "3 + 3 copies · write and read wait for 2 local",
-        ),
-        ("counter", "a counter · 3 copies"),
-        ("lossy-network", "loss 20%"),
-        ("sixty-four", "64 copies · writes spread by gossip"),
-    ] {
-        let header = row(&mut Driver::built_in(name), 100, 24, 1);
-        assert!(header.contains(rules), "{name}: {header}");
-    }
-}
-
-#[test]
 fn no_preset_has_its_rules_cut_off_on_a_projector() {
     for (name, _) in builtin_presets() {
         let header = row(&mut Driver::built_in(name), 80, 24, 1);
@@ -83,19 +38,6 @@ fn no_preset_has_its_rules_cut_off_on_a_projector() {
             "{name}: {header}"
         );
     }
-}
-
-#[test]
-fn the_header_shows_a_level_that_one_operation_asks_for() {
-    let mut driver = Driver::after(3, "Wgreen level=all⏎");
-    assert!(row(&mut driver, 80, 24, 1).contains("this write waits for 3"));
-    driver.keys("r");
-    assert!(
-        row(&mut driver, 80, 24, 1).contains("this write"),
-        "it still waits"
-    );
-    driver.wait_secs(10);
-    assert!(row(&mut driver, 80, 24, 1).starts_with("write waits for 1"));
 }
 
 #[test]

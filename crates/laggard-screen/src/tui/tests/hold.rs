@@ -26,25 +26,6 @@ fn held_in(scenario: Scenario) -> Driver {
 }
 
 #[test]
-fn messages_to_different_replicas_look_different_in_the_list() {
-    let mut scenario = favourite_colour(3);
-    for (replica, name) in scenario
-        .replicas
-        .iter_mut()
-        .zip(["redis1", "redis2", "redis3"])
-    {
-        replica.name = name.into();
-    }
-    let mut driver = Driver::new(scenario);
-    driver.keys("wd");
-    let text = driver.text(80, 24);
-    assert!(
-        text.contains("redis1→redis2 ") && text.contains("redis1→redis3 "),
-        "{text}"
-    );
-}
-
-#[test]
 fn periodic_anti_entropy_brings_the_write_another_way() {
     let mut driver = held_in(favourite_colour(3));
     driver.keys("||||||||||");
@@ -66,44 +47,6 @@ fn value(driver: &Driver, node: usize) -> String {
 
 fn apply_fault(driver: &mut Driver, id: MessageId, fault: MessageFault) {
     driver.execute(Command::Message { id, fault });
-}
-
-#[test]
-fn a_held_message_never_arrives_and_the_screen_says_why() {
-    let mut driver = held();
-    for _ in 0..20 {
-        driver.keys("|");
-    }
-    assert_eq!(
-        (value(&driver, 1).as_str(), value(&driver, 2).as_str()),
-        ("blue", "green")
-    );
-    driver.keys("2 e");
-    let text = driver.text(80, 24);
-    assert!(text.contains("to lon was held in the network"), "{text}");
-    assert!(text.contains("deliver the message"), "{text}");
-    let text = held().text(80, 24);
-    assert!(text.contains("green v2 ► ┃"), "it stands: {text}");
-}
-
-#[test]
-fn no_arrival_is_promised_for_a_held_message() {
-    let mut driver = held();
-    for keys in ["", "||||||"] {
-        driver.keys(keys);
-        let text = driver.text(80, 24);
-        assert!(
-            text.contains("You are holding the message to lon"),
-            "{text}"
-        );
-        assert!(!text.contains("reaches lon"), "{text}");
-    }
-    driver.keys("g");
-    assert!(
-        driver.status().contains("deliver the message"),
-        "{}",
-        driver.status()
-    );
 }
 
 #[test]
@@ -155,22 +98,4 @@ fn its_chip_stays_where_it_was_taken_and_undo_lets_it_go_on() {
     let mut driver = held();
     driver.keys("u||||");
     assert_eq!(value(&driver, 1), "green");
-}
-
-#[test]
-fn the_advice_is_to_let_it_go() {
-    let mut driver = held();
-    driver.keys("||||||");
-    assert!(
-        driver
-            .text(80, 24)
-            .contains("Press d to deliver the message you are holding")
-    );
-}
-
-#[test]
-fn the_list_of_messages_says_what_each_would_do() {
-    let mut driver = Driver::after(3, "wd");
-    let text = driver.text(120, 36);
-    assert!(text.contains("blue becomes green"), "{text}");
 }

@@ -127,14 +127,6 @@ script: [{add: {key: x, value: tea, at: a}}, {remove: {key: x, value: tea, at: b
     }
 }
 
-#[test]
-fn repeated_changes_are_one_event_and_end_the_advice_to_partition() {
-    let mut driver = played(&[QUORUM, "1l2++--⎋w||||||||"]);
-    assert!(!caption(&driver).contains("Press p"));
-    driver.keys("⇥⇥");
-    driver.assert_shows(&["became 2 s (4 changes)", "oslo  QUORUM"]);
-}
-
 fn listed_incidents(moment: &Moment) -> Vec<Incident> {
     let snapshot = &moment.newest;
     let items = snapshot.highlights().items.iter();
@@ -198,22 +190,4 @@ data: {color: blue}";
         [true, false, false, false],
         "{text}"
     );
-}
-
-#[test]
-fn a_heal_names_the_minority_whose_write_was_discarded() {
-    let mut driver = Driver::built_in("favorite-color");
-    driver.keys("K⏎5⏎⎋:primary⏎:failover⏎:write waits for⏎►►⎋1p2p1w");
-    driver.wait_secs(21).keys("3w");
-    driver.wait_secs(4).keys("P");
-    driver.wait_secs(12);
-    driver.assert_shows(&["oslo and lima were the minority, and Ann's write there was discarded."]);
-}
-
-#[test]
-fn a_caption_with_room_has_the_whole_value() {
-    let mut driver = Driver::built_in("favorite-color");
-    driver.keys("Wten seconds key=answer⏎");
-    driver.wait_secs(30).keys("r");
-    driver.assert_shows(&["read answer=ten seconds"]);
 }

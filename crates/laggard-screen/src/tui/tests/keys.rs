@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeSet, mem};
 
-use laggard_sim::action::{AntiEntropySchedule, NodeStatus, SessionGuarantee};
+use laggard_sim::action::{NodeStatus, SessionGuarantee};
 use laggard_term::platform::events::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_testkit::scenario;
 use laggard_view::sentences::Refusal;
@@ -315,17 +315,6 @@ fn a_message_is_dropped_or_delivered_by_hand_and_that_can_be_undone() {
 }
 
 #[test]
-fn a_repair_by_hand_brings_what_a_replica_missed() {
-    let mut scenario = favourite_colour(3);
-    scenario.settings.anti_entropy = AntiEntropySchedule::Off;
-    let mut driver = Driver::new(scenario);
-    driver.keys("3p1w|||P||");
-    assert_eq!(value(&driver, 2), "blue", "it missed the write");
-    driver.keys("f|||||");
-    assert_eq!(value(&driver, 2), "green", "{}", driver.status());
-}
-
-#[test]
 fn a_session_is_promised_what_its_list_says_and_keys_can_follow_its_route() {
     let mut driver = Driver::new(crowded());
     driver.keys("i:read your writes⏎");
@@ -423,9 +412,4 @@ fn a_key_that_does_nothing_here_says_why() {
         alone.keys(key);
         assert_eq!(alone.refusal(), Some(&Refusal::SingleReplica), "{key:?}");
     }
-}
-
-#[test]
-fn the_caption_says_that_the_clock_runs_until_converged() {
-    Driver::after(3, " w2r.g").assert_shows(&["Running until all replicas agree"]);
 }

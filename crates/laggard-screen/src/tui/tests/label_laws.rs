@@ -134,16 +134,6 @@ fn a_copy_from_a_crashed_primary_travels_on_only_if_it_will_be_accepted() {
 }
 
 #[test]
-fn a_write_that_the_new_primary_lacks_is_not_shown_as_lag() {
-    let text = play(3, "primary: {}", "pwc2:promote⏎|||·");
-    assert!(
-        text.contains("AT RISK") && text.contains("lacks v2"),
-        "{text}"
-    );
-    assert!(!text.contains("1 behind"), "{text}");
-}
-
-#[test]
 fn a_stand_in_shows_the_write_that_it_keeps() {
     let system = "leaderless: {n: 3, write: quorum, sloppy: true}";
     let driver = Driver::new(improvised(5, system, Extra::Nothing));

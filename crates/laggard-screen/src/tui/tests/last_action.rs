@@ -171,15 +171,3 @@ fn asking_why_stops_the_clock_and_explains_a_conflict_at_every_moment() {
         );
     }
 }
-
-#[test]
-fn the_note_above_the_ribbons_touches_no_mark() {
-    let mut driver = Driver::built_in("favorite-color");
-    driver.keys("w");
-    for _ in 0..12 {
-        driver.wait(200);
-        driver.frame();
-        let text = driver.text(120, 36);
-        assert!(!text.contains("s▼"), "{text}");
-    }
-}

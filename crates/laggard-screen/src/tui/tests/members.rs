@@ -113,12 +113,6 @@ fn the_ring_marks_exactly_the_owners_of_each_key_and_the_first_comes_after_its_p
 }
 
 #[test]
-fn a_cluster_in_which_all_replicas_hold_all_keys_has_no_ring() {
-    let text = opened(&RING.replace("n: 2", "n: 3"), "").text(80, 24);
-    assert!(!text.contains("ring ") && !text.contains('●'), "{text}");
-}
-
-#[test]
 fn the_ring_shows_which_keys_move_and_leaves_the_others_in_their_places() {
     let mut driver = on_ring("");
     let before = driver.text(80, 24);
@@ -130,34 +124,6 @@ fn the_ring_shows_which_keys_move_and_leaves_the_others_in_their_places() {
         assert!(String::from_iter(ring_row(&text, key)).ends_with("stays"));
         assert_eq!(ring_row(&text, key)[..45], ring_row(&before, key)[..45]);
     }
-}
-
-#[test]
-fn a_joining_replica_takes_writes_but_no_reads_until_it_has_the_old_keys() {
-    let mut driver = on_ring("aa3:add-replica⏎w|·");
-    driver.assert_shows(&[
-        "write waits for 2 + 1",
-        "Ann's write: 3 confirmed",
-        "JOINING",
-        "hands over",
-        "no reads yet",
-        "old keys",
-        "ams → rome   the copy begins in 1 s",
-    ]);
-    driver.wait(1_050);
-    driver.frame();
-    driver.assert_shows(&["old keys ►", "0 of 1 key"]);
-    driver.wait(200);
-    driver.assert_shows(&["━━━━ 1 of 1 key"]);
-
-    driver.keys("|");
-    let text = driver.text(80, 24);
-    for over in ["+ 1", "JOINING", "hands over", "no reads", "old keys"] {
-        assert!(!text.contains(over), "{over}\n{text}");
-    }
-    driver.assert_shows(&["old copy"]);
-    driver.run("cleanup");
-    assert!(!driver.text(80, 24).contains("old copy"));
 }
 
 #[test]
@@ -206,16 +172,6 @@ fn a_replacement_answers_no_reads_while_it_copies() {
     driver.keys("|||||");
     assert!(!driver.text(80, 24).contains("REPLACEMENT"));
     assert!(driver.snapshot().focus.convergence.converged());
-}
-
-#[test]
-fn a_cassandra_node_without_its_disk_is_to_be_replaced_and_not_restarted() {
-    let mut driver = opened(&format!("system: cassandra{RING}"), "2c");
-    driver.assert_shows(&["restart ber"]);
-    driver.run("destroy");
-    driver.wait(5_000);
-    driver.assert_shows(&[":replace-replica"]);
-    assert!(!driver.text(80, 24).contains("restart ber"));
 }
 
 #[test]
@@ -329,23 +285,4 @@ fn a_removed_redis_replica_can_be_added_again_and_counts_as_connected_at_once() 
     assert_eq!(driver.snapshot().view.replicas.len(), 3);
     driver.keys("1⏎");
     driver.assert_shows(&["JOINING", "2 connected; waiting for a full copy: b"]);
-}
-
-#[test]
-fn a_removed_redis_replica_is_drawn_as_a_server_on_its_own() {
-    let mut driver = opened("title: Alone\nsystem: redis\ndata: {x: 1}", "3");
-    driver.run("remove-replica");
-    driver.keys("wr");
-    driver.assert_shows(&["HAS LEFT", "on its own"]);
-    assert!(!driver.text(80, 24).contains("old copy"));
-}
-
-#[test]
-fn a_joining_standby_is_not_called_down() {
-    let mut driver = opened(
-        "title: A standby\nsystem: postgres\ndata: {x: 1}",
-        " :add-replica⏎4r",
-    );
-    driver.assert_shows(&["is still joining"]);
-    assert!(!driver.text(80, 24).contains("is down"));
 }

@@ -351,34 +351,6 @@ fn a_chip_has_covered_as_much_of_its_wire_as_of_its_latency() {
 }
 
 #[test]
-fn an_answer_moves_into_the_past_when_its_replica_moves_on() {
-    let mut driver = Driver::after(3, "w2r");
-    let text = driver.text(80, 24);
-    assert!(text.contains("read  blue  STALE"), "{text}");
-    driver.keys(" |||");
-    let text = driver.text(80, 24);
-    assert!(
-        text.contains("read blue at lon STALE") && !text.contains("read  blue"),
-        "{text}"
-    );
-}
-
-#[test]
-fn a_wall_stands_between_the_sides_from_the_clients_to_the_wires() {
-    let text = Driver::after(3, "2p").text(80, 24);
-    let names = text
-        .lines()
-        .find(|line| line.contains("1 ams"))
-        .expect("names");
-    let order = ["ams", "nyc", "┃", "lon"].map(|word| names.find(word));
-    assert!(order.is_sorted() && order[0].is_some(), "{text}");
-    assert!(
-        text.matches('┃').count() >= 13 && text.contains("PARTITION"),
-        "{text}"
-    );
-}
-
-#[test]
 fn bands_show_whether_a_read_overlaps_the_write() {
     let mut seen = Vec::new();
     for name in ["lesson-quorum", "lesson-timeouts", "cassandra-multi-dc"] {

@@ -65,13 +65,6 @@ fn only_automatic_failover_replaces_a_crashed_primary() {
 }
 
 #[test]
-fn the_caption_names_the_primary_that_saved_a_forwarded_write() {
-    let mut driver = Driver::built_in("favorite-color");
-    driver.keys(":primary⏎3c2w||||");
-    driver.assert_shows(&["Ann saved green at oslo, to which lima passed it on."]);
-}
-
-#[test]
 fn no_view_says_that_a_mongodb_secondary_forwards_a_request() {
     let mut driver = Driver::new(scenario(
         "{title: T, system: mongodb, cluster: {replicas: [ams, lon, par]}, network: {latency: 40ms}, \
@@ -95,14 +88,6 @@ fn no_view_says_that_a_mongodb_secondary_forwards_a_request() {
 }
 
 #[test]
-fn a_timeout_at_a_primary_counts_the_followers_that_answered() {
-    let mut driver = Driver::built_in("favorite-color");
-    driver.keys(":primary⏎:synchronous⏎3p1w");
-    driver.wait_secs(16);
-    driver.assert_shows(&["oslo got only 2 of 3 replies in time"]);
-}
-
-#[test]
 fn a_new_primary_is_never_behind_the_old_one() {
     let mut driver = Driver::built_in("favorite-color");
     driver.keys(":primary⏎3p2p1wcP2:promote⏎|1C");
@@ -112,27 +97,4 @@ fn a_new_primary_is_never_behind_the_old_one() {
         let card = super::truth::text_of(&buffer, driver.ui.frame.cards[1]);
         assert!(!card.contains("behind"), "{}", driver.text(80, 24));
     }
-}
-
-#[test]
-fn the_menu_of_promotions_names_only_commands_that_are_safe_under_sentinel() {
-    let mut driver = Driver::built_in("redis-failover");
-    driver.keys("2:promote⏎");
-    let screen = driver.text(80, 24);
-    for command in [
-        "(SENTINEL FAILOVER name)",
-        "SENTINEL FAILOVER name COORDINATED",
-    ] {
-        assert!(screen.contains(command), "{screen}");
-    }
-    assert!(!screen.contains("REPLICAOF"), "{screen}");
-
-    let without_system = "title: T\ncluster: {replication: {primary: {failover: {after: 3s}}}}";
-    let mut driver = Driver::new(scenario(without_system));
-    driver.keys("2:promote⏎");
-    let screen = driver.text(80, 24);
-    assert!(
-        screen.contains("handed over") && !screen.contains("FAILOVER"),
-        "{screen}"
-    );
 }

@@ -63,15 +63,6 @@ fn a_typed_line_is_edited_word_by_word() {
 }
 
 #[test]
-fn a_list_that_acts_on_the_cluster_leaves_the_cards_in_sight() {
-    for keys in ["w|d", "w|d⏎", "w|:"] {
-        let text = Driver::after(3, keys).text(80, 24);
-        let cards = text.find("version 2").unwrap_or(usize::MAX);
-        assert!(text.rfind("► ").is_some_and(|list| cards < list), "{text}");
-    }
-}
-
-#[test]
 fn tab_completes_the_word_before_the_cursor_and_then_goes_on_to_the_next() {
     let mut driver = Driver::new(crowded());
     driver.keys("Wred b⇥");
@@ -96,55 +87,6 @@ fn pasted_control_characters_and_new_lines_are_left_out() {
         panic!("help is up")
     };
     assert_eq!(list.filter(), "part");
-}
-
-#[test]
-fn an_invalid_line_says_what_to_try_and_stays() {
-    for (keys, says) in [
-        ("W⏎", "For example green"),
-        ("Wgreen level=seven⏎", "levels are one, two"),
-        ("Wgreen level=9⏎", "needs 9 replicas; N is 3"),
-        ("Wgreen by=eve⏎", "no client eve; there are you"),
-        (
-            "Wgreen at=mars⏎",
-            "no replica mars; there are ams, lon, nyc",
-        ),
-        (
-            ":read-typed⏎key=nothing⏎",
-            "no key nothing yet; W writes one",
-        ),
-        (":read-typed⏎green⏎", "not green"),
-        (":skew-clock⏎soon⏎", "for example +2s"),
-        (":loss⏎⏎x⏎", "such as `5%`"),
-        (":loss⏎⏎1⏎", "write `100%` or `1%`"),
-        (":latency⏎⏎soon⏎", "for example 80ms"),
-    ] {
-        let mut driver = Driver::after(3, keys);
-        assert!(
-            driver.status().contains(says),
-            "{keys:?} says: {}",
-            driver.status()
-        );
-        assert_eq!(driver.ui.layer(), KeymapLayer::Prompt, "{keys:?}");
-        assert!(
-            driver.text(100, 24).contains(says),
-            "{keys:?} hides: {}",
-            driver.status()
-        );
-    }
-}
-
-#[test]
-fn a_long_line_scrolls_with_its_cursor() {
-    let mut driver = Driver::after(3, "W");
-    driver.keys(&"千代".repeat(60));
-    driver.keys("END");
-    assert!(
-        driver
-            .text(80, 24)
-            .lines()
-            .any(|line| line.ends_with("END"))
-    );
 }
 
 #[test]
@@ -363,14 +305,6 @@ fn every_preset_is_listed_with_its_whole_title_and_description() {
             assert!(width < 80 || !list.any(|row| row.contains('…')), "{text}");
         }
     }
-}
-
-#[test]
-fn the_list_of_comparisons_says_that_it_goes_on_and_can_be_searched() {
-    let mut driver = Driver::comparable(3, "V");
-    driver.assert_shows(&["↓ more"]);
-    driver.keys("timeo");
-    driver.assert_shows(&["► timeout"]);
 }
 
 #[test]

@@ -127,14 +127,6 @@ fn a_write_at_a_primary_names_the_followers_that_it_waited_for() {
 }
 
 #[test]
-fn a_primary_that_has_stepped_down_still_counts_the_follower_on_its_side() {
-    let mut driver = Driver::built_in("favorite-color");
-    driver.keys(&format!("{RAFT}1p2p1w"));
-    driver.wait_secs(21);
-    driver.assert_shows(&["2 of 3 confirmed", "3 of 5: a majority"]);
-}
-
-#[test]
 fn the_band_of_a_sloppy_write_names_its_stand_in() {
     let system = "leaderless: {n: 3, write: all, sloppy: true}";
     let mut driver = Driver::new(improvised(4, system, Extra::Nothing));

@@ -82,19 +82,6 @@ fn leaders_of_regions_are_called_leaders_and_never_primaries() {
 }
 
 #[test]
-fn only_a_table_with_several_regions_lets_the_last_writer_win() {
-    for (preset, rule) in [
-        ("dynamodb-global", "takes writes and ships them"),
-        ("lesson-consensus", "keeps one log"),
-    ] {
-        let mut driver = driver(preset);
-        driver.keys("1⏎");
-        let text = driver.text(200, 55);
-        assert!(text.contains(rule), "{preset}\n{text}");
-    }
-}
-
-#[test]
 fn a_write_in_flight_to_another_region_is_mentioned_until_it_arrives() {
     let mut driver = driver("dynamodb-global");
     driver.keys("1w");

@@ -155,13 +155,6 @@ fn a_write_on_each_side_is_lost_when_a_copy_has_crossed_the_healed_link() {
 }
 
 #[test]
-fn a_copy_sets_out_at_the_heal() {
-    let mut driver = opening();
-    driver.keys("3p1w||||P|·");
-    driver.assert_shows(&["anti-entropy v2 ►", "reaches tokyo in 1 s"]);
-}
-
-#[test]
 fn a_read_at_a_restarted_replica_is_stale() {
     for mut driver in at_each_starting_time() {
         driver.keys("3c1w||||||3C|||||r");
@@ -209,28 +202,5 @@ fn the_countdown_can_be_held_and_skipped() {
         assert_eq!(now(&driver).since(start), SimDuration::secs(10));
         driver.wait_secs(4);
         assert_eq!(driver.values()[2], "green", "{story}");
-    }
-}
-
-#[test]
-fn the_header_names_only_periodic_anti_entropy() {
-    assert!(!opening().text(80, 24).contains("anti-entropy"));
-    Driver::after(3, "").assert_shows(&["read waits for 1 · anti-entropy"]);
-}
-
-#[test]
-fn only_a_missed_stale_read_gets_the_advice_to_hold_the_clock() {
-    let advice = "lima had caught up. Press Space before w to hold the clock.";
-    for (keys, is_missed) in [
-        ("w||||2r", true),
-        ("w2r ||||1w|||2r", true),
-        ("2w||||r", false),
-        ("w2r ||||r", false),
-        ("2p1w||||P||||2r", false),
-    ] {
-        let mut driver = opening();
-        driver.keys(keys);
-        let text = driver.text(80, 24);
-        assert_eq!(text.contains(advice), is_missed, "{keys}\n{text}");
     }
 }

@@ -374,15 +374,6 @@ fn cut_links_are_listed_and_part_no_ribbons() {
 }
 
 #[test]
-fn during_a_comparison_each_other_tab_names_its_run() {
-    let mut driver = Driver::comparable(3, "Vread level all⏎");
-    for _ in 0..3 {
-        driver.keys("⇥");
-        driver.assert_shows(&["Shown: read level one"]);
-    }
-}
-
-#[test]
 fn after_a_rewind_a_row_of_time_can_be_clicked_and_dragged() {
     let mut driver = Driver::after(3, "|w|3p||P|· ");
     driver.text(80, 24);

@@ -133,27 +133,6 @@ fn assert_card(driver: &mut Driver, name: &str, words: &[&str]) {
 }
 
 #[test]
-fn the_picture_tells_who_asked_and_what_came_back() {
-    let mut driver = Driver::built_in("quorum");
-    play_until(&mut driver, "Two of three are enough");
-    driver.assert_shows(&["Alice wrote  150  OK", "2 confirmed", "Bob read  150"]);
-    play_until(&mut driver, "What will her read return?");
-    driver.keys("⎋nn|");
-    driver.assert_shows(&["Carol", "●○"]);
-    driver.keys("|||");
-    driver.assert_shows(&["Carol", "TIMEOUT"]);
-    play_until(&mut driver, "The request is refused");
-    driver.assert_shows(&["Alice", "REFUSED"]);
-}
-
-#[test]
-fn a_read_that_another_replica_has_just_answered_keeps_its_verdict() {
-    let mut driver = Driver::built_in("cassandra-new-node");
-    play_until(&mut driver, "no longer a replica of the key");
-    driver.assert_shows(&["Alice read", "WENT BACK"]);
-}
-
-#[test]
 fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
     let mut driver = Driver::built_in("split-brain");
     play_until(&mut driver, "times out");

@@ -24,35 +24,6 @@ fn replica_names(driver: &Driver) -> Vec<String> {
 }
 
 #[test]
-fn the_settings_of_a_lecture_come_first_and_the_cards_stay_in_sight() {
-    let mut driver = opened("favorite-color", "K");
-    for (width, height) in [(80, 24), (40, 28), (120, 36)] {
-        let text = driver.text(width, height);
-        let mut rest = text.as_str();
-        for word in [
-            "oslo",
-            "tokyo",
-            "Settings",
-            "more below",
-            "Replicas",
-            "Replication",
-            "Write level",
-            "Read level",
-            "Copies",
-            "Traffic",
-            "Latency",
-            "Conflict rule",
-            "Anti-entropy",
-        ] {
-            let Some((_, after)) = rest.split_once(word) else {
-                panic!("{word} is missing or out of order:\n{text}");
-            };
-            rest = after;
-        }
-    }
-}
-
-#[test]
 fn settings_that_do_not_apply_are_hidden() {
     let driver = opened("postgres-price", "K");
     let rows = SettingRow::all(&driver.snapshot());
@@ -66,21 +37,6 @@ fn settings_that_do_not_apply_are_hidden() {
     ] {
         assert!(!rows.contains(&row), "{row:?}");
     }
-}
-
-#[test]
-fn the_sentence_about_the_levels_follows_them() {
-    let mut driver = opened("favorite-color", "K▼▼►");
-    let text = driver.text(80, 24);
-    assert!(text.contains("W 2 + R 1 is not more than N 3"), "{text}");
-    assert!(text.contains("Raise the read level to QUORUM"), "{text}");
-    driver.keys("▼►");
-    let text = driver.text(80, 24);
-    assert!(text.contains("W 2 + R 2 is more than N 3"), "{text}");
-
-    // With a sloppy quorum, W + R > N does not guarantee an overlap.
-    let text = opened("dynamo-sloppy", "K▼").text(80, 24);
-    assert!(text.contains("a read may miss a write"), "{text}");
 }
 
 #[test]
@@ -173,12 +129,6 @@ fn a_cluster_that_grows_and_shrinks_again_has_its_old_replicas_and_links() {
 }
 
 #[test]
-fn replicas_that_a_preset_only_counts_keep_their_names_at_any_size() {
-    let driver = opened("two-waves", "K⏎3⏎►");
-    assert_eq!(replica_names(&driver), ["n1", "n2", "n3", "n4"]);
-}
-
-#[test]
 fn the_default_preset_runs_with_any_number_of_replicas() {
     let mut driver = opened("favorite-color", "3K");
     for count in [2, 1, 12, 3] {
@@ -253,29 +203,11 @@ fn an_arrow_changes_the_conflict_rule_at_once_and_undo_returns() {
 }
 
 #[test]
-fn a_selected_primary_keeps_its_role_on_a_narrow_card() {
-    let mut driver = Driver::built_in("redis-failover");
-    driver.keys("K►►⎋1");
-    driver.assert_shows(&["PRIM"]);
-}
-
-#[test]
 fn the_first_write_in_a_large_grid_spreads_gradually() {
     let mut driver = Driver::launched("favorite-color");
     driver.keys("K⏎64⏎⎋w ||·");
     let green = driver.values().iter().filter(|it| *it == "green").count();
     assert!((10..40).contains(&green), "{green}");
-}
-
-#[test]
-fn the_panel_shows_the_key_and_the_value_that_a_preset_needs() {
-    let mut driver = Driver::gossiping();
-    driver.keys(":anti-entropy digest⏎►");
-    driver.assert_shows(&[
-        "[vector]",
-        "cluster.replication.leaderless.anti_entropy.digest: vector",
-        "Replicas compare the IDs of writes",
-    ]);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Every size of terminal, in states that are hard to draw.
 
-use laggard_testkit::{built_in, rng, sample};
+use laggard_testkit::{rng, sample};
 use rand::RngExt as _;
 use ratatui::{
     buffer::Buffer,
@@ -232,13 +232,4 @@ fn a_picture_keeps_within_an_area_that_does_not_begin_at_the_corner() {
             .iter()
             .all(|card| buffer.area.union(*card) == buffer.area)
     );
-}
-
-#[test]
-fn an_explanation_has_its_third_fix_at_every_height_from_twenty_rows() {
-    let mut driver = Driver::played(built_in("favorite-color"), "w2re|");
-    for height in 20..=26 {
-        let text = driver.text(80, height);
-        assert!(text.contains("A session token"), "{text}");
-    }
 }

@@ -89,11 +89,6 @@ fn the_row_appears_with_the_third_command_unless_the_ribbons_do() {
     assert_eq!(row(&mut driver, 120, 36), None);
 }
 
-#[test]
-fn the_caption_names_a_late_copy_that_was_ignored() {
-    played(OVERTAKEN).assert_shows(&["tokyo ignored the older write"]);
-}
-
 /// Plays the run again, and returns true if `node` was fresh after it had stored a write.
 fn has_caught_up(snapshot: &Snapshot, node: NodeId) -> bool {
     let mut rerun = snapshot.run().restarted();

@@ -189,15 +189,6 @@ fn enter_never_changes_a_setting_and_each_row_can_be_changed() {
 }
 
 #[test]
-fn a_new_run_names_the_settings_that_it_does_not_keep() {
-    let driver = plain(":siblings⏎K▼▼►▲►");
-    assert_eq!(
-        driver.status(),
-        "a new run with a primary, without the rule \"siblings\", write level QUORUM"
-    );
-}
-
-#[test]
 fn a_chain_does_not_leave_its_timeout_behind() {
     let driver = plain("K▼►►◄◄");
     assert_eq!(

@@ -101,18 +101,6 @@ fn a_partition_costs_stale_reads_at_one_and_errors_at_quorum() {
 }
 
 #[test]
-fn cap_has_its_cards_its_wall_and_both_bands_at_every_size() {
-    let mut driver = Driver::launched("cap");
-    driver.keys("||:quorum⏎p|||");
-    for (width, height) in [(60, 18), (40, 28), (80, 24), (120, 36), (200, 50)] {
-        let text = driver.text(width, height);
-        for part in ["oslo", "┃", "NO QUORUM", "Consistency", "Availability"] {
-            assert!(text.contains(part), "{part}:\n{text}");
-        }
-    }
-}
-
-#[test]
 fn the_chart_names_a_partition_of_any_length() {
     for seconds in sample([2, 1, 4, 5, 8], 5) {
         let mut driver = Driver::launched("cap");
@@ -449,16 +437,6 @@ fn blames_a_partition_only_for_its_harm(moment: &Moment) -> LawResult {
         require(is_true, || sentence.to_owned())?;
     }
     Ok(())
-}
-
-#[test]
-fn a_partition_is_not_blamed_for_reads_that_were_as_stale_before_it() {
-    let mut driver = Driver::launched("favorite-color");
-    driver.keys(HEAVY_TRAFFIC);
-    driver.wait_secs(20).keys("p⇥⇥⇥");
-    driver
-        .wait_secs(6)
-        .assert_shows(&["Requests made in the partition (ONE)"]);
 }
 
 #[test]

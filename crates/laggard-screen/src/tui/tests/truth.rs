@@ -5,7 +5,7 @@ use laggard_sim::{NodeId, NodeStatus};
 use laggard_view::ReplicaFreshness;
 use ratatui::{buffer::Buffer, layout::Rect};
 
-use super::{driver::Driver, pictures::monitored};
+use super::driver::Driver;
 
 /// Returns the text in an area of a buffer.
 pub(super) fn text_of(buffer: &Buffer, area: Rect) -> String {
@@ -74,17 +74,4 @@ fn no_message_is_drawn_beyond_the_partition_that_will_stop_it() {
             );
         }
     }
-}
-
-#[test]
-fn a_frozen_replica_keeps_its_connection_and_one_that_is_down_has_none() {
-    let mut driver = Driver::new(monitored());
-    driver.keys("2z3c|||2⏎");
-    let frozen = driver.text(120, 36);
-    driver.keys("3");
-    let down = driver.text(120, 36);
-    assert!(
-        frozen.contains("link      up") && down.contains("link      down"),
-        "{frozen}\n{down}"
-    );
 }

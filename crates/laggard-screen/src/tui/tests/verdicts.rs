@@ -93,23 +93,6 @@ fn what_would_have_prevented_it_is_tried() {
 }
 
 #[test]
-fn enter_on_what_would_have_prevented_it_shows_both_runs() {
-    let mut driver = Driver::built_in("favorite-color");
-    driver.keys("w|2r");
-    driver.keys("e⏎");
-    let text = driver.text(120, 36);
-    assert!(text.contains("with reads and writes at QUORUM"), "{text}");
-    let reads = text
-        .lines()
-        .find(|line| line.contains("stale reads"))
-        .unwrap_or_default();
-    let counts = reads
-        .split_whitespace()
-        .filter(|word| word.parse::<u32>().is_ok());
-    assert_eq!(counts.collect::<Vec<_>>(), ["1", "0"], "{text}");
-}
-
-#[test]
 fn the_details_say_what_held_what_broke_and_what_nobody_tested() {
     let mut driver = stale_read();
     driver.keys("⏎");

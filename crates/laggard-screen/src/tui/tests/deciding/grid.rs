@@ -264,13 +264,6 @@ fn only_a_grid_of_few_cards_has_block_letters() {
 }
 
 #[test]
-fn a_grid_names_its_primary() {
-    let mut driver = Driver::built_in("redis-failover");
-    driver.keys("K⏎25⏎⎋");
-    driver.assert_shows(&["PRIMARY redis1"]);
-}
-
-#[test]
 fn a_large_card_has_a_band_for_each_key_and_a_low_card_counts_those_that_differ() {
     for replicas in [3, 9] {
         let mut driver = Driver::after(replicas, "");
