@@ -44,7 +44,10 @@ use laggard_sim::{
     protocol::MembershipEvent,
 };
 
-use crate::{sentences::Headline, snapshot::Snapshot};
+use crate::{
+    sentences::Headline,
+    snapshot::{MaskedSnapshot, Snapshot},
+};
 use words::fits_row;
 
 /// The columns for a long value, in the order in which they are tried.
@@ -53,7 +56,7 @@ const WIDER_VALUES: [usize; 2] = [40, 26];
 /// Puts the events and the waits of one snapshot into words. Get it from [`Snapshot::captions`].
 #[derive(Debug)]
 pub struct Captions<'a> {
-    snapshot: &'a Snapshot,
+    snapshot: &'a MaskedSnapshot,
     /// The columns for a value with its key, if more than usual.
     value_width: usize,
 }
@@ -61,6 +64,18 @@ pub struct Captions<'a> {
 impl Snapshot {
     /// Returns the caption for the latest notable event of the run.
     pub fn caption(&self) -> Caption {
+        MaskedSnapshot::caption(self)
+    }
+
+    /// Gives access to the other captions of this instant, such as that of a link or a wait.
+    pub fn captions(&self) -> Captions<'_> {
+        MaskedSnapshot::captions(self)
+    }
+}
+
+// A caption may answer a question, so a widget gets none.
+impl MaskedSnapshot {
+    pub(crate) fn caption(&self) -> Caption {
         let caption = self.captions().caption();
         if !caption.lead.contains('…') && !caption.rest.contains('…') {
             return caption;
@@ -76,8 +91,7 @@ impl Snapshot {
             .unwrap_or(caption)
     }
 
-    /// Gives access to the other captions of this instant, such as that of a link or a wait.
-    pub fn captions(&self) -> Captions<'_> {
+    pub(crate) fn captions(&self) -> Captions<'_> {
         Captions {
             snapshot: self,
             value_width: 0,

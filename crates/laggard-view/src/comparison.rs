@@ -94,6 +94,10 @@ fn refusal_text(repeated: &RepeatedCommand) -> Option<String> {
 
 impl ComparisonRun {
     /// Starts the run that `with` describes.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there is no such branch, or if the change is invalid or needs a pruned beginning.
     pub fn new(
         main_run: &Timeline,
         scenario: &Arc<Scenario>,

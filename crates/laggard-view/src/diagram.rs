@@ -1,5 +1,5 @@
 //! The message diagram of a run: lifelines, and rows of events that arrows connect (Lamport 1978).
-//! Get it from [`Snapshot::diagram`](crate::Snapshot::diagram).
+//! Get it from [`MaskedSnapshot::diagram`](crate::MaskedSnapshot::diagram).
 //!
 //! ```text
 //! model      the parts of a diagram

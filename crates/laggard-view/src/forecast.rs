@@ -15,7 +15,7 @@ use laggard_sim::{
     SimTime, WriteId, data::Version, protocol::primary::ReplicationEvent,
 };
 
-use crate::snapshot::arrivals::RepairMechanism;
+use crate::repair_mechanism::RepairMechanism;
 
 /// The copy performs at most this many steps, because the user waits for the next frame.
 const MAX_STEPS: usize = 4_000;

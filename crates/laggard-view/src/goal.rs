@@ -106,6 +106,7 @@ impl GoalAttempt {
 
     /// Brings the attempt up to date with the playhead, and returns a copy. After an undo of the last
     /// command, the goal is no longer reached.
+    #[must_use]
     pub fn update_to_playhead(&mut self, timeline: &Timeline) -> Self {
         let here = timeline.position();
         let given = actions_used(timeline);

@@ -19,13 +19,13 @@ use crate::{
     caption::CaptionKind,
     incident::Incident,
     snapshot::{
-        Snapshot,
+        MaskedSnapshot,
         highlight::{Alarm, Announcement, Highlight, Highlights, Topic},
         verdict::VerdictKind,
     },
 };
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns what a frame must tell at this instant.
     pub fn highlights(&self) -> &Highlights {
         self.highlights.0.get_or_init(|| self.find_highlights())

@@ -34,6 +34,7 @@ mod incident;
 mod notification;
 mod paused;
 mod reload_report;
+mod repair_mechanism;
 mod replayer;
 pub mod sentences;
 pub mod sides;
@@ -49,13 +50,13 @@ pub use incident::{Incident, IncidentKind, incident_of_read};
 pub use notification::Notification;
 pub use paused::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use reload_report::ReloadReport;
+pub use repair_mechanism::RepairMechanism;
 pub use sentences::{CallError, StatusMessage};
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, ClockView, Comparison, ComparisonKind,
     ConvergenceStatus, DiagnosisView, DroppedMessage, FindingsView, FocusView, KeyAtReplica,
-    PauseKind, Playhead, PlayheadCount, PlayheadView, RecentView, RestartsView, ScriptView,
-    SessionParts, SessionView, Snapshot, StageEnding,
-    arrivals::RepairMechanism,
+    MaskedSnapshot, PauseKind, Playhead, PlayheadCount, PlayheadView, RecentView, RestartsView,
+    ScriptView, SessionParts, SessionView, Snapshot, StageEnding,
     availability::SideAvailability,
     cache::SnapshotCache,
     cached_key::{
@@ -65,6 +66,7 @@ pub use snapshot::{
     events::{MAX_EVENTS, events_since},
     freshness::ReplicaFreshness,
     highlight::{Alarm, Announcement, Highlight, Highlights, Place, Topic},
+    masked::{Maskable, MaskedReplica},
     mitigation::{Mitigation, MitigationKind},
     question_outcome::correct_answer,
     repairs::ComingRepair,

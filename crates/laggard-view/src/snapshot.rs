@@ -24,6 +24,7 @@ pub(crate) mod freshness;
 pub(crate) mod gossip_scaling;
 pub(crate) mod highlight;
 mod incident;
+pub(crate) mod masked;
 mod messages;
 pub(crate) mod mitigation;
 mod on_demand;
@@ -52,9 +53,12 @@ pub(crate) mod wait;
 pub(crate) mod write_fate;
 pub(crate) mod writes;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::{
+    ops::{Deref, DerefMut},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
 
-use laggard_explain::{ShownProblem, diagnosis::DiagnosisSubject};
+use laggard_explain::{ReportedRead, ShownProblem, diagnosis::DiagnosisSubject};
 use laggard_preset::settings;
 use laggard_run::{
     CannotTravel, LoggedCommand, Timeline,
@@ -108,12 +112,11 @@ const MAX_REPLAYED_STEPS: u64 = 100_000;
 /// state of the consistency checker. They cover what the run may forget, so they do not depend on
 /// whether a reader has looked at the earlier snapshots.
 ///
-/// The fields up to `findings` describe the run, and those from `clock` on describe the session.
 /// A snapshot that is taken without a session, such as that of an exported picture, has a
 /// stopped clock and no diagnosis.
 ///
-/// While the script asks a question, the methods leave out what would answer it: the verdicts, the
-/// future, and the value of [one replica](Self::hidden_replica) or [cache](Self::hidden_cache).
+/// Its own fields and methods may tell the answer to a question of the script. It dereferences to
+/// a [`MaskedSnapshot`], which has the rest.
 ///
 /// # Limits
 ///
@@ -128,48 +131,105 @@ const MAX_REPLAYED_STEPS: u64 = 100_000;
 ///   therefore wait for another, but the session never does.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
-    /// See [`Self::run`].
-    pub(crate) run: Arc<Timeline>,
-    /// The scenario of the run.
-    pub scenario: Arc<Scenario>,
-    /// The seed of the run.
-    pub seed: Seed,
+    masked: MaskedSnapshot,
     /// The replicas, clients, messages and partitions at the playhead.
     pub view: LazyValue<ClusterView>,
-    /// The newest operations and faults up to the playhead.
-    pub operations: Arc<RunHistory>,
     /// The focused key, and how far the replicas agree on it.
     pub focus: FocusView,
-    /// Where the playhead is on its branch.
-    pub playhead: PlayheadView,
     /// What has happened shortly before the playhead.
     pub recent: RecentView,
     /// What the checkers have found.
     pub findings: FindingsView,
+    /// The user's question, and the answer to it.
+    pub diagnosis: DiagnosisView,
+    /// Another run at the same instant, if a request asked for it.
+    pub comparison: Option<Arc<Comparison>>,
+}
 
+/// The part of a [`Snapshot`] that a widget gets.
+///
+/// While the script asks a question, its methods leave out what would answer it: the verdicts, the
+/// future, and the value of [one replica](Self::hidden_replica) or [cache](Self::hidden_cache). So
+/// a value comes as an `Option` or as a [`Maskable`](masked::Maskable):
+///
+/// ```
+/// fn is_empty(snapshot: &laggard_view::MaskedSnapshot, node: laggard_sim::NodeId) -> Option<bool> {
+///     Some(snapshot.replica(node).owns[0] && snapshot.held(node, snapshot.key())?.is_empty())
+/// }
+/// ```
+///
+/// There is no way around that, either through a replica or through the run:
+///
+/// ```compile_fail,E0609
+/// fn peek(snapshot: &laggard_view::MaskedSnapshot, node: laggard_sim::NodeId) {
+///     let _ = snapshot.replica(node).held;
+/// }
+/// ```
+///
+/// ```compile_fail,E0616
+/// fn peek(snapshot: &laggard_view::MaskedSnapshot) {
+///     let _ = &snapshot.view;
+/// }
+/// ```
+///
+/// ```compile_fail,E0599
+/// fn peek(snapshot: &laggard_view::MaskedSnapshot) {
+///     let _ = snapshot.run();
+/// }
+/// ```
+#[derive(Debug, Clone)]
+pub struct MaskedSnapshot {
+    /// The scenario of the run.
+    pub scenario: Arc<Scenario>,
+    /// The seed of the run.
+    pub seed: Seed,
+    /// The newest operations and faults up to the playhead.
+    pub operations: Arc<RunHistory>,
+    /// Where the playhead is on its branch.
+    pub playhead: PlayheadView,
     /// How virtual time passes.
     pub clock: ClockView,
     /// The state of the script.
     pub script: ScriptView,
-    /// The user's question, and the answer to it.
-    pub diagnosis: DiagnosisView,
     /// What belongs to the session, such as restarts and messages for the user.
     pub session: SessionView,
-    /// Another run at the same instant, if a request asked for it.
-    pub comparison: Option<Arc<Comparison>>,
+
+    // These hide nothing. `Snapshot` shares them, and makes them public.
+    pub(crate) run: Arc<Timeline>,
+    pub(crate) view: LazyValue<ClusterView>,
+    pub(crate) focus: FocusView,
+    pub(crate) recent: RecentView,
+    pub(crate) findings: FindingsView,
+    /// See [`DiagnosisView::reported_read`].
+    reported_read: Option<ReportedRead>,
+    /// True if the session has a second run.
+    pub(crate) is_compared: bool,
     /// What will happen if nobody gives a command.
     pub(crate) forecast: Arc<Forecast>,
-
     /// The expensive answers that successive snapshots share.
     pub(crate) answers: Arc<Mutex<AnswerCache>>,
     /// See [`Self::highlights`].
     pub(crate) highlights: Memo<Highlights>,
 }
 
+impl Deref for Snapshot {
+    type Target = MaskedSnapshot;
+
+    fn deref(&self) -> &MaskedSnapshot {
+        &self.masked
+    }
+}
+
+impl DerefMut for Snapshot {
+    fn deref_mut(&mut self) -> &mut MaskedSnapshot {
+        &mut self.masked
+    }
+}
+
 /// What a session adds to the snapshot of its run. Each field becomes the snapshot's field of the same
 /// name, unless it says otherwise.
 #[derive(Debug)]
-#[expect(missing_docs, reason = "`Snapshot` describes these fields")]
+#[expect(missing_docs, reason = "the snapshot describes these fields")]
 pub struct SessionParts {
     /// See [`FocusView::changes`].
     pub focus_changes: u64,
@@ -215,32 +275,14 @@ pub enum ComparisonKind {
 }
 
 impl Snapshot {
-    /// Returns a copy of the run, with its playhead at this instant. It hides nothing, so Clippy
-    /// refuses this method in a widget.
+    /// Returns a copy of the run, with its playhead at this instant.
     pub fn run(&self) -> &Arc<Timeline> {
         &self.run
     }
 
-    /// Describes the flood of messages at which the run has stopped, if it has.
-    pub fn flood(&self) -> Option<Flood> {
-        self.run.simulation().flood()
-    }
-
     /// Returns what the table of settings needs to describe this run. The first client is selected.
     pub fn setting_context(&self) -> settings::Context<'_> {
-        settings::Context {
-            simulation: self.run.simulation(),
-            view: &self.view,
-            settings: &self.view.settings,
-            opened: self
-                .session
-                .restarts
-                .first_scenario
-                .as_ref()
-                .unwrap_or(&self.scenario),
-            client: ClientId(0),
-            key: self.focus.key,
-        }
+        self.masked.setting_context()
     }
 
     /// Returns a snapshot with everything that follows from the timeline alone. The other fields
@@ -248,7 +290,7 @@ impl Snapshot {
     pub fn of(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Self {
         let run = cache.copy_of(timeline);
         let focus = known_key(&run, focus);
-        Self {
+        let masked = MaskedSnapshot {
             scenario: Arc::clone(run.simulation().scenario()),
             seed: run.seed(),
             view: on_demand(&run, |run| run.simulation().view()),
@@ -259,68 +301,158 @@ impl Snapshot {
             findings: FindingsView::of(&run),
             clock: ClockView::stopped_at(run.position().time),
             script: ScriptView::default(),
-            diagnosis: DiagnosisView::default(),
+            reported_read: None,
             session: SessionView::default(),
-            comparison: None,
+            is_compared: false,
             forecast: Arc::default(),
             answers: Arc::clone(&cache.answers),
             highlights: Memo::default(),
             run,
+        };
+        Self::assemble(masked, DiagnosisView::default(), None)
+    }
+
+    fn assemble(
+        masked: MaskedSnapshot,
+        diagnosis: DiagnosisView,
+        comparison: Option<Arc<Comparison>>,
+    ) -> Self {
+        Self {
+            view: masked.view.clone(),
+            focus: masked.focus.clone(),
+            recent: masked.recent.clone(),
+            findings: masked.findings.clone(),
+            diagnosis,
+            comparison,
+            masked,
         }
     }
 
     /// Completes a snapshot that describes only the run.
     #[must_use]
     pub fn with_session(self, parts: SessionParts) -> Self {
-        Self {
+        let masked = MaskedSnapshot {
             focus: FocusView {
                 changes: parts.focus_changes,
-                ..self.focus
+                ..self.masked.focus
             },
             findings: FindingsView {
-                verdicts: verdicts_on_demand(&self.run, parts.checker),
-                ..self.findings
+                verdicts: verdicts_on_demand(&self.masked.run, parts.checker),
+                ..self.masked.findings
             },
             clock: parts.clock,
             script: parts.script,
-            diagnosis: parts.diagnosis,
+            reported_read: parts.diagnosis.reported_read,
             session: parts.session,
-            comparison: parts.comparison,
+            is_compared: parts.comparison.is_some(),
             forecast: parts.forecast,
-            ..self
-        }
+            ..self.masked
+        };
+        Self::assemble(masked, parts.diagnosis, parts.comparison)
     }
 
     /// Returns the same instant, with answers about another key.
     #[must_use]
     pub fn with_focus(&self, key: KeyId) -> Self {
-        let run = &self.run;
-        let focus = known_key(&self.run, key);
-        if focus == self.focus.key {
-            return self.clone();
+        let masked = self.masked.with_focus(key);
+        let mut comparison = self.comparison.clone();
+        if masked.focus.key != self.focus.key
+            && let Some(comparison) = &mut comparison
+        {
+            // The same id can mean another key in the other run, or none.
+            let name = &self.run.simulation().keys()[masked.focus.key.index()];
+            *comparison = Arc::new(Comparison {
+                other: comparison
+                    .other
+                    .with_focus(comparison.other.key_or_focus(name)),
+                kind: comparison.kind.clone(),
+                waiting: comparison.waiting,
+            });
         }
-        // The same id can mean another key in the other run, or none.
-        let name = &run.simulation().keys()[focus.index()];
-        let refocus = |comparison: &Comparison| Comparison {
-            other: comparison
-                .other
-                .with_focus(comparison.other.key_or_focus(name)),
-            kind: comparison.kind.clone(),
-            waiting: comparison.waiting,
-        };
-        Self {
-            focus: FocusView {
-                changes: self.focus.changes,
-                ..FocusView::of(run, focus)
-            },
-            comparison: self.comparison.as_deref().map(refocus).map(Arc::new),
-            ..self.clone()
-        }
+        Self::assemble(masked, self.diagnosis.clone(), comparison)
     }
 
     /// Returns the id that a `key` of the `other` run has in this run, if it exists here.
     pub fn counterpart_of_key(&self, key: KeyId, other: &Self) -> Option<KeyId> {
         counterpart_of_key(key, &other.run, &self.run)
+    }
+
+    /// Returns the predicted staleness of reads of the focused key under the current settings, or
+    /// the reason why there is no prediction.
+    pub fn forecast(&self) -> Arc<ForecastResult> {
+        self.lock_answers()
+            .forecasts
+            .get_or_compute(&self.run, self.focus.key)
+    }
+
+    /// Returns the number of anomalies on this branch.
+    pub fn anomaly_counts(&self) -> PlayheadCount<u64> {
+        PlayheadCount {
+            so_far: self.run.ledger().anomalies().count(),
+            total: self.run.known_anomalies().count(),
+        }
+    }
+
+    /// Returns the commands before the playhead, for a replay from the beginning.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the run has pruned its beginning.
+    pub fn commands_so_far(&self) -> Result<&[LoggedCommand], CannotTravel> {
+        commands_so_far(&self.run)
+    }
+
+    /// Returns the same instant as if the run ended at the playhead.
+    #[must_use]
+    pub fn without_future(mut self) -> Self {
+        self.masked.playhead.place = Playhead::AtEnd;
+        self.masked.playhead.branch_end = self.view.position;
+        self.masked.highlights = Memo::default();
+        self
+    }
+
+    /// Returns a replica's version vector for the focused key, which covers its value and all
+    /// ancestors.
+    pub fn vector(&self, node: NodeId) -> VersionVector {
+        self.view.replicas[node.index()].held[self.focus.key.index()].history()
+    }
+
+    /// Returns how far the replicas agree, unless that would tell what a hidden one holds.
+    pub fn shown_convergence(&self) -> Option<&ConvergenceStatus> {
+        self.hidden_replica()
+            .is_none()
+            .then(|| &*self.focus.convergence)
+    }
+
+    /// Returns the chart of any key up to the end of the run.
+    pub fn chart_of(&self, key: KeyId) -> Arc<KeyChart> {
+        self.lock_answers().chart.of(&self.run, key, self.detail())
+    }
+
+    /// Returns what would be explained if the user asked "why?" now.
+    pub fn shown_problem(&self) -> Option<ShownProblem> {
+        self.masked.shown_problem()
+    }
+}
+
+impl MaskedSnapshot {
+    /// Returns the same instant, with answers about another key.
+    #[must_use]
+    pub fn with_focus(&self, key: KeyId) -> Self {
+        let key = known_key(&self.run, key);
+        let mut refocused = self.clone();
+        if key != self.focus.key {
+            refocused.focus = FocusView {
+                changes: self.focus.changes,
+                ..FocusView::of(&self.run, key)
+            };
+        }
+        refocused
+    }
+
+    /// Describes the flood of messages at which the run has stopped, if it has.
+    pub fn flood(&self) -> Option<Flood> {
+        self.run.simulation().flood()
     }
 
     /// Returns the key called `name`, or the focused key if there is none.
@@ -378,11 +510,6 @@ impl Snapshot {
         chart
     }
 
-    /// Returns the chart of any key up to the end of the run. It hides nothing.
-    pub fn chart_of(&self, key: KeyId) -> Arc<KeyChart> {
-        self.lock_answers().chart.of(&self.run, key, self.detail())
-    }
-
     /// Returns the replica or the cache of the chart whose value a question hides.
     pub fn hidden_ribbon(&self) -> Option<NodeId> {
         let cache = self.hidden_cache().map(KeyChart::cache_node);
@@ -401,7 +528,9 @@ impl Snapshot {
                 .chart
                 .of(&past, self.focus.key, self.detail());
         }
-        self.chart_of(self.focus.key)
+        self.lock_answers()
+            .chart
+            .of(&self.run, self.focus.key, self.detail())
     }
 
     pub(crate) fn detail(&self) -> Detail {
@@ -436,14 +565,6 @@ impl Snapshot {
         }
     }
 
-    /// Returns the predicted staleness of reads of the focused key under the current settings, or
-    /// the reason why there is no prediction.
-    pub fn forecast(&self) -> Arc<ForecastResult> {
-        self.lock_answers()
-            .forecasts
-            .get_or_compute(&self.run, self.focus.key)
-    }
-
     /// Returns the number of lost writes for each key, including forgotten ones. A question hides them.
     pub fn lost_writes(&self) -> Vec<(KeyId, u64)> {
         if self.script.has_question() {
@@ -452,29 +573,33 @@ impl Snapshot {
         self.run.ledger().lost_by_key(&self.findings.losses)
     }
 
-    /// Returns what would be explained if the user asked "why?" now.
-    pub fn shown_problem(&self) -> Option<ShownProblem> {
-        let shown = ShownProblem::of(&self.run, self.diagnosis.reported_read);
+    pub(crate) fn setting_context(&self) -> settings::Context<'_> {
+        settings::Context {
+            simulation: self.run.simulation(),
+            view: &self.view,
+            settings: &self.view.settings,
+            opened: self
+                .session
+                .restarts
+                .first_scenario
+                .as_ref()
+                .unwrap_or(&self.scenario),
+            client: ClientId(0),
+            key: self.focus.key,
+        }
+    }
+
+    fn shown_problem(&self) -> Option<ShownProblem> {
+        let shown = ShownProblem::of(&self.run, self.reported_read);
         let is_violation = shown
             .as_ref()
             .is_some_and(|problem| matches!(problem.subject, DiagnosisSubject::Violation(_)));
-        let is_topic_of_script = self
-            .diagnosis
-            .reported_read
-            .is_some_and(|read| read.is_judged);
+        let is_topic_of_script = self.reported_read.is_some_and(|read| read.is_judged);
         if is_violation || is_topic_of_script {
             return shown;
         }
         // The log of anomalies has no entry for an inversion, so it is looked up separately.
         self.shown_inversion().or(shown)
-    }
-
-    /// Returns the number of anomalies on this branch.
-    pub fn anomaly_counts(&self) -> PlayheadCount<u64> {
-        PlayheadCount {
-            so_far: self.run.ledger().anomalies().count(),
-            total: self.run.known_anomalies().count(),
-        }
     }
 
     /// Returns the times at which other branches leave this one, in order.
@@ -487,15 +612,6 @@ impl Snapshot {
             .collect();
         times.sort();
         times
-    }
-
-    /// Returns the commands before the playhead, for a replay from the beginning.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the run has pruned its beginning.
-    pub fn commands_so_far(&self) -> Result<&[LoggedCommand], CannotTravel> {
-        commands_so_far(&self.run)
     }
 
     /// Returns how a replica's value of the focused key compares with the acknowledged writes.
@@ -557,26 +673,6 @@ impl Snapshot {
             return None;
         }
         (asks_one && answer.index == next).then_some(node)
-    }
-
-    /// Returns the same instant as if the run ended at the playhead.
-    #[must_use]
-    pub fn without_future(self) -> Self {
-        Self {
-            playhead: PlayheadView {
-                place: Playhead::AtEnd,
-                branch_end: self.view.position,
-                ..self.playhead
-            },
-            highlights: Memo::default(),
-            ..self
-        }
-    }
-
-    /// Returns a replica's version vector for the focused key, which covers its value and all
-    /// ancestors.
-    pub fn vector(&self, node: NodeId) -> VersionVector {
-        self.view.replicas[node.index()].held[self.focus.key.index()].history()
     }
 }
 

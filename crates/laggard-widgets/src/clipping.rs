@@ -1,7 +1,8 @@
 //! Shortens a label so that it still differs from the labels of the other things of its kind.
 
-use laggard_sim::{ClusterView, NodeId};
+use laggard_sim::NodeId;
 use laggard_support::text::clip;
+use laggard_view::MaskedSnapshot;
 use unicode_width::UnicodeWidthStr;
 
 /// Returns `text` in at most `width` columns. It loses its end, its beginning or its middle, whichever
@@ -24,9 +25,9 @@ pub(crate) fn clip_apart<T: AsRef<str>>(
 }
 
 /// Returns the name of a replica in at most `width` columns, or else its number.
-pub(crate) fn clip_replica(view: &ClusterView, node: NodeId, width: usize) -> String {
-    let names = view.replicas.iter().map(|replica| &*replica.name);
-    let name = clip_apart(view.replica_name(node), names, width);
+pub(crate) fn clip_replica(snapshot: &MaskedSnapshot, node: NodeId, width: usize) -> String {
+    let names = snapshot.replicas().map(|replica| replica.name);
+    let name = clip_apart(snapshot.replica_name(node), names, width);
     name.unwrap_or_else(|| clip(&(node.index() + 1).to_string(), width, "…"))
 }
 

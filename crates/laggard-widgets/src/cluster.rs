@@ -62,7 +62,7 @@ pub(crate) use key_view::colour_of;
 pub(crate) use labels::ValueLabels;
 use laggard_sim::{KeyId, MessageId, NodeId};
 use laggard_term::theme::Styles;
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -75,7 +75,7 @@ use arrangement::{MIN_ROW_SCREEN_WIDTH, draw_scene};
 use cache::CacheAndStore;
 pub(crate) use cache::cache_title;
 use chips::MessageNote;
-pub(crate) use clients::waiting_time;
+
 pub use large_text::LargeText;
 pub use network::layout::{Layer, NetworkLayout};
 pub use overflow_row::OverflowRow;
@@ -95,14 +95,14 @@ const DOUBLING_SIZE: Size = Size::new(174, 41);
 
 /// The picture of the cluster. As a stateful widget, it reports the area of each replica.
 pub struct ClusterPicture<'a> {
-    snapshot: &'a Snapshot,
+    snapshot: &'a MaskedSnapshot,
     styles: Styles<'a>,
     options: SceneOptions,
 }
 
 impl<'a> ClusterPicture<'a> {
     /// Creates the picture of `snapshot`, with nothing selected.
-    pub fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+    pub fn new(snapshot: &'a MaskedSnapshot, styles: Styles<'a>) -> Self {
         Self {
             snapshot,
             styles,
@@ -123,16 +123,16 @@ impl<'a> ClusterPicture<'a> {
 
     /// Returns true if the replicas stand in a grid at every size, because more than a row of them
     /// own each key.
-    pub fn is_grid(snapshot: &Snapshot) -> bool {
+    pub fn is_grid(snapshot: &MaskedSnapshot) -> bool {
         is_grid(snapshot)
     }
 
     /// Returns the part of `area` that a grid leaves free for the ribbons, if it leaves any.
-    pub fn ribbons_beside_grid(snapshot: &Snapshot, area: Rect) -> Option<Rect> {
+    pub fn ribbons_beside_grid(snapshot: &MaskedSnapshot, area: Rect) -> Option<Rect> {
         if snapshot.has_cache() {
             return None;
         }
-        grid::ribbons_area(area, snapshot.view.replicas.len())
+        grid::ribbons_area(area, snapshot.replicas().len())
     }
 
     /// Marks the selected replica, and shows the digit that selects each replica.
@@ -190,7 +190,7 @@ impl<'a> ClusterPicture<'a> {
     pub fn draw(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) -> NetworkLayout {
         let mut layout = NetworkLayout::default();
         let area = area.intersection(buffer.area);
-        *cards = vec![Rect::ZERO; self.snapshot.view.replicas.len()];
+        *cards = vec![Rect::ZERO; self.snapshot.replicas().len()];
         if area.is_empty() {
             return layout;
         }

@@ -17,7 +17,7 @@ use laggard_support::{
     text_layout::cells,
 };
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Highlight, Snapshot};
+use laggard_view::{Highlight, MaskedSnapshot};
 pub use operations::{latest_operations, operation_bars, operation_sentences};
 use ratatui::{
     buffer::Buffer,
@@ -53,7 +53,7 @@ pub struct ScriptDrawing {
 impl ScriptDrawing {
     /// Returns `None` if no drawing is asked for. If the run has nothing for a drawing yet, or if it
     /// does not fit `area`, a script gets `None` too, while the user gets a sentence that says why.
-    pub fn of(snapshot: &Snapshot, styles: Styles<'_>, area: Rect) -> Option<Self> {
+    pub fn of(snapshot: &MaskedSnapshot, styles: Styles<'_>, area: Rect) -> Option<Self> {
         let mut items = Vec::new();
         let lines = match snapshot.drawing() {
             Drawing::Replicas
@@ -89,7 +89,7 @@ impl ScriptDrawing {
             );
         }
         let has_cards =
-            snapshot.view.replicas.len() <= MAX_CARDS && snapshot.drawing() != Drawing::Metrics;
+            snapshot.replicas().len() <= MAX_CARDS && snapshot.drawing() != Drawing::Metrics;
         Some(Self {
             lines,
             has_cards,
@@ -99,7 +99,7 @@ impl ScriptDrawing {
 
     /// Returns the operations that have failed a stage together, or `None` if there are none or they
     /// do not fit `area`.
-    pub fn of_failure(snapshot: &Snapshot, styles: Styles<'_>, area: Rect) -> Option<Self> {
+    pub fn of_failure(snapshot: &MaskedSnapshot, styles: Styles<'_>, area: Rect) -> Option<Self> {
         let ids = snapshot.script.stage_failure()?.operations.iter();
         let failed: Vec<_> = ids
             .filter_map(|op| snapshot.operations.operation(*op))
@@ -113,7 +113,12 @@ impl ScriptDrawing {
         })
     }
 
-    fn notice(text: &str, snapshot: &Snapshot, styles: Styles<'_>, area: Rect) -> Option<Self> {
+    fn notice(
+        text: &str,
+        snapshot: &MaskedSnapshot,
+        styles: Styles<'_>,
+        area: Rect,
+    ) -> Option<Self> {
         if snapshot.session.chosen_drawing.is_none() || area.is_empty() {
             return None;
         }
@@ -125,7 +130,7 @@ impl ScriptDrawing {
     }
 
     /// Returns the rows that the cards leave free at every step, because some step has a table.
-    pub fn reserved_rows(snapshot: &Snapshot) -> u16 {
+    pub fn reserved_rows(snapshot: &MaskedSnapshot) -> u16 {
         let mut drawings = snapshot.scenario.script.iter().filter_map(|step| step.show);
         let is_table = |drawing| matches!(drawing, Drawing::VersionVectors | Drawing::Merge);
         if drawings.any(is_table) {

@@ -14,7 +14,7 @@ pub(crate) mod verdict;
 
 use laggard_run::check::run_history::RunOperation;
 use laggard_term::theme::Styles;
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 use ratatui::text::Line;
 
 use bar::{Bar, Form};
@@ -23,7 +23,7 @@ use verdict::LaneVerdict;
 /// Returns the bar of one of the `shown` operations with its verdict, without any axis of time. It
 /// is abbreviated if it would be wider than `width`.
 pub fn single_bar(
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
     operation: &RunOperation,
     shown: &[&RunOperation],
     width: usize,

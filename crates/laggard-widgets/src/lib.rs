@@ -1,10 +1,10 @@
-//! The pictures of laggard. Each widget draws a [`laggard_view::Snapshot`] into a ratatui buffer. It
-//! knows no keys and no state of the screen, and it gives no verdict of its own.
+//! The pictures of laggard. Each widget draws a [`laggard_view::MaskedSnapshot`] into a ratatui
+//! buffer. It knows no keys and no state of the screen, and it gives no verdict of its own.
 //!
 //! | picture | widget |
 //! |-|-|
 //! | the cards of the replicas, with their clients and links | [`cluster::ClusterPicture`] |
-//! | the Timeline tab | [`diagram::Timeline`] |
+//! | the Timeline tab | [`diagram::DiagramPicture`] |
 //! | the strip below the cards | [`ribbons::Ribbons`] |
 //! | the Events tab | [`events::EventTable`] |
 //! | the Metrics tab | [`metrics::Metrics`] |
@@ -36,3 +36,4 @@ pub mod ribbons;
 pub mod role_label;
 pub mod scale;
 pub mod spacing;
+mod waiting_time;

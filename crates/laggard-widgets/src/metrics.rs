@@ -16,7 +16,7 @@ use laggard_run::check::{Divergence, Score, TimeToConsistency};
 use laggard_sim::{SimDuration, SimTime, percentile};
 use laggard_support::{text::pluralize, text_layout::cells};
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Measurements, Snapshot};
+use laggard_view::{MaskedSnapshot, Measurements};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -51,7 +51,7 @@ const GAP: u16 = 3;
 /// The figures and the charts of the Metrics tab.
 pub struct Metrics<'a> {
     /// The run that is measured.
-    pub snapshot: &'a Snapshot,
+    pub snapshot: &'a MaskedSnapshot,
     /// The colours and glyphs to draw with.
     pub styles: Styles<'a>,
 }
@@ -213,10 +213,7 @@ impl Metrics<'_> {
     /// causes no lag, but it completes only when a later write supersedes it.
     fn is_slower_than_lag(&self, writes: &TimeToConsistency, measured: Measurements<'_>) -> bool {
         let snapshot = self.snapshot;
-        let rule = snapshot
-            .view
-            .settings
-            .conflict_resolution(snapshot.focus.key);
+        let rule = snapshot.settings().conflict_resolution(snapshot.key());
         let chart = measured.periods(2, SimDuration::ZERO);
         let lag = chart.columns.iter().map(|column| column.lag).max();
         rule.uses_timestamps() && writes.times.last().copied() > lag

@@ -1,6 +1,7 @@
 //! Words for a replica that is not up.
 
-use laggard_sim::{ReplicaView, action::NodeStatus, protocol::sql::ProcessState};
+use laggard_sim::{action::NodeStatus, protocol::sql::ProcessState};
+use laggard_view::MaskedReplica;
 
 /// The word that says why a replica does not serve.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,11 +27,11 @@ impl OutageLabel {
     }
 
     /// Like [`Self::of`], but also labels a SQL server whose host is up while its database is not.
-    pub fn of_replica(replica: &ReplicaView) -> Option<Self> {
+    pub fn of_replica(replica: MaskedReplica<'_>) -> Option<Self> {
         if replica.status != NodeStatus::Up {
             return Self::of(replica.status);
         }
-        let (word, large) = match replica.sql.as_ref()?.process {
+        let (word, large) = match replica.sql?.process {
             ProcessState::Running => return None,
             ProcessState::Starting(_) => ("starting", "STARTING"),
             ProcessState::Stopping(_) => ("stopping", "STOPPING"),
@@ -41,7 +42,7 @@ impl OutageLabel {
 }
 
 /// Describes what happens to the messages for a replica that is not up.
-pub fn describe_messages(replica: &ReplicaView) -> String {
+pub fn describe_messages(replica: MaskedReplica<'_>) -> String {
     if replica.status.queues_messages() {
         format!("messages waiting: {}", replica.inbox)
     } else if replica.status == NodeStatus::Up {

@@ -29,7 +29,7 @@ use laggard_sim::{NodeId, SharedSort, net::PartitionShape};
 use laggard_support::{text::clip, text_layout::cells};
 use laggard_term::theme::{ColourRole, Styles};
 use laggard_view::{
-    Highlight, Snapshot,
+    Highlight, MaskedSnapshot,
     chart::{Cut, Holding, KeyChart},
 };
 use ratatui::{
@@ -63,14 +63,14 @@ const MAX_LEAST_HEIGHT: u16 = 34;
 
 /// The ribbons of the shown key. Their state receives their layout, which the mouse needs.
 pub struct Ribbons<'a> {
-    snapshot: &'a Snapshot,
+    snapshot: &'a MaskedSnapshot,
     styles: Styles<'a>,
     selected: Option<NodeId>,
 }
 
 impl<'a> Ribbons<'a> {
     /// Creates the ribbons of `snapshot`, with no selection.
-    pub fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+    pub fn new(snapshot: &'a MaskedSnapshot, styles: Styles<'a>) -> Self {
         Self {
             snapshot,
             styles,
@@ -79,7 +79,7 @@ impl<'a> Ribbons<'a> {
     }
 
     /// Returns the number of ribbons for caches.
-    pub fn cache_count(snapshot: &Snapshot) -> usize {
+    pub fn cache_count(snapshot: &MaskedSnapshot) -> usize {
         if snapshot.has_cache() {
             snapshot.drawn_caches().count()
         } else {
@@ -88,8 +88,8 @@ impl<'a> Ribbons<'a> {
     }
 
     /// Returns the rows in which the ribbons have room for their marks and walls.
-    pub fn heights(snapshot: &Snapshot) -> TabHeights {
-        let ribbons = snapshot.view.replicas.len() + Self::cache_count(snapshot);
+    pub fn heights(snapshot: &MaskedSnapshot) -> TabHeights {
+        let ribbons = snapshot.replicas().len() + Self::cache_count(snapshot);
         let usual = cells(Rows::full_height(ribbons)).saturating_add(ruler::HEIGHT);
         TabHeights {
             least: usual.min(MAX_LEAST_HEIGHT),
@@ -227,7 +227,7 @@ impl<'a> Ribbons<'a> {
     /// Returns the list of the links that are cut at the playhead. It is empty if there is none, or if
     /// the strip has no row to spare.
     fn cut_links(&self, chart: &KeyChart, area: Rect) -> String {
-        let now = self.snapshot.view.position.step;
+        let now = self.snapshot.position().step;
         let standing = chart
             .cuts
             .iter()
@@ -252,7 +252,7 @@ impl<'a> Ribbons<'a> {
             [first, .., last] => format!("{}–{}", first.index() + 1, last.index() + 1),
             [node] => match lane.cache() {
                 Some(cache) => self.snapshot.cache_label(cache),
-                None => self.snapshot.view.replica_name(node).to_owned(),
+                None => self.snapshot.replica_name(node).to_owned(),
             },
             [] => String::new(),
         }
@@ -261,7 +261,7 @@ impl<'a> Ribbons<'a> {
     /// Returns the name of the key, if the run shows others too.
     fn key_name(&self) -> Option<&str> {
         let snapshot = self.snapshot;
-        (snapshot.shown_keys().len() > 1).then(|| snapshot.view.key_name(snapshot.focus.key))
+        (snapshot.shown_keys().len() > 1).then(|| snapshot.key_name(snapshot.key()))
     }
 
     /// Returns the width of the column of names, which takes at most a quarter of a wide area.
@@ -278,8 +278,8 @@ impl<'a> Ribbons<'a> {
             let name = match lane.cache() {
                 Some(cache) => cache_title(self.snapshot, cache, room),
                 None => match lane.nodes[..] {
-                    [node] if self.name(lane) == self.snapshot.view.replica_name(node) => {
-                        clip_replica(&self.snapshot.view, node, room)
+                    [node] if self.name(lane) == self.snapshot.replica_name(node) => {
+                        clip_replica(self.snapshot, node, room)
                     }
                     _ => clip(&self.name(lane), room, "…"),
                 },
@@ -321,7 +321,7 @@ impl StatefulWidget for Ribbons<'_> {
                 height: rows.all.end - plot.y + ruler::HEIGHT,
                 ..plot
             },
-            key: snapshot.focus.key,
+            key: snapshot.key(),
             drawn: Drawn::default(),
             axis: window::axis(snapshot, self.snapshot.shown_end(), &chart, plot.width),
             rows,
@@ -345,7 +345,7 @@ impl StatefulWidget for Ribbons<'_> {
         }
         layout.drawn = marks.drawn;
         if !legend.content.is_empty() && !legend_area.is_empty() {
-            let shapes = snapshot.view.partitions.iter().map(|cut| &cut.shape);
+            let shapes = snapshot.partitions().iter().map(|cut| &cut.shape);
             let links = shapes.filter(|shape| walls::link_name(shape, snapshot).is_some());
             let cuts = links.flat_map(|shape| snapshot.faults_of(shape));
             layout.drawn.add(cuts, &legend, legend_area);
@@ -419,8 +419,8 @@ fn disagreement_note(scene: Scene<'_>) -> Option<String> {
         return None;
     }
     let duration = short_duration(to.since(from));
-    if scene.snapshot.view.keys.len() > 1 {
-        let key = scene.snapshot.view.key_name(scene.snapshot.focus.key);
+    if scene.snapshot.keys().len() > 1 {
+        let key = scene.snapshot.key_name(scene.snapshot.key());
         return Some(format!("the replicas of {key} {verb} for {duration}"));
     }
     Some(format!("the replicas {verb} for {duration}"))

@@ -1,13 +1,13 @@
 //! Round numbers for the axes of charts.
 
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 
 pub(crate) const MILLISECOND: u64 = 1_000_000;
 pub(crate) const SECOND: u64 = 1_000 * MILLISECOND;
 pub(crate) const MINUTE: u64 = 60 * SECOND;
 
 /// Returns the label of [`ClockView::shown_time`](laggard_view::ClockView::shown_time) on an axis.
-pub(crate) fn end_label(snapshot: &Snapshot) -> &'static str {
+pub(crate) fn end_label(snapshot: &MaskedSnapshot) -> &'static str {
     if snapshot.clock.is_idle {
         "idle"
     } else {

@@ -92,6 +92,7 @@ fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done()
             .snapshot()
             .session
             .replay_status
+            .as_ref()
             .is_some_and(|words| words.contains("without the write"))
     );
     drop(sliced.handle(write("later")));

@@ -12,7 +12,10 @@ use laggard_sim::{
     data::Value,
 };
 use laggard_testkit::scenario;
-use laggard_view::{ClockState, GoalProgress, Snapshot, Speed, sentences::ReloadProblem};
+use laggard_view::{
+    ClockState, GoalAttempt, GoalProgress, MaskedSnapshot, Snapshot, Speed,
+    sentences::ReloadProblem,
+};
 
 const CLUSTER: &str = "title: T
 cluster: {replicas: [ams, bern, cork]}
@@ -104,10 +107,13 @@ fn millis(time: SimTime) -> u64 {
 /// Returns the run and the user's position in it as text, for comparisons.
 fn state(snapshot: &Snapshot) -> String {
     let run = snapshot.run();
-    let Snapshot {
+    let MaskedSnapshot {
         script,
         clock,
         playhead,
+        ..
+    } = &**snapshot;
+    let Snapshot {
         findings,
         comparison,
         ..
@@ -347,7 +353,8 @@ fn an_attempt_begins_again_with_the_changed_goal() {
         snapshot
             .session
             .goal_attempt
-            .map(|attempt| attempt.progress())
+            .as_ref()
+            .map(GoalAttempt::progress)
     };
     let more = text.replace("actions: 2", "actions: 4");
     assert_eq!(
@@ -402,7 +409,8 @@ fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() 
             live.snapshot()
                 .session
                 .goal_attempt
-                .map(|attempt| attempt.progress()),
+                .as_ref()
+                .map(GoalAttempt::progress),
         );
     }
 

@@ -18,7 +18,7 @@ use super::{
     operations::MAX_NAMED_COPIES,
     words::{first_fitting, written_version},
 };
-use crate::snapshot::{arrivals::RepairMechanism, mitigation::MitigationKind};
+use crate::{repair_mechanism::RepairMechanism, snapshot::mitigation::MitigationKind};
 
 /// A message of anti-entropy that has changed a replica.
 #[derive(Clone, Copy)]

@@ -27,7 +27,7 @@ impl Captions<'_> {
         let without_countdown = format!("Running until {awaited}.");
         // The forecast does not know the other run of a comparison, which must converge too.
         let time_left = match self.snapshot.forecast.awaited_at {
-            Some(due) if self.snapshot.comparison.is_none() => self.snapshot.time_until(due),
+            Some(due) if !self.snapshot.is_compared => self.snapshot.time_until(due),
             _ => None,
         };
         let running = match time_left {

@@ -7,7 +7,7 @@ use laggard_sim::{
     protocol::leaderless::{ExchangeMessage, TreeNodes},
 };
 
-use crate::snapshot::Snapshot;
+use crate::snapshot::MaskedSnapshot;
 
 /// The search for an exchange gives up after this many steps.
 const MAX_STEPS: usize = 20_000;
@@ -30,7 +30,7 @@ pub struct Exchange {
 impl Exchange {
     /// Returns the next exchange that changes the focused key at a replica. If the replicas of that
     /// key agree, returns the next exchange of any kind. It lies in the future, which a question hides.
-    pub fn next(snapshot: &Snapshot) -> Option<Self> {
+    pub fn next(snapshot: &MaskedSnapshot) -> Option<Self> {
         if snapshot.script.has_question() {
             return None;
         }

@@ -2,7 +2,7 @@
 
 use laggard_sim::{EventKind, Fact, NodeId, RunPosition, data::KeyState, protocol::MessageKind};
 
-use crate::{chart::KeyChart, snapshot::Snapshot};
+use crate::{chart::KeyChart, snapshot::MaskedSnapshot};
 
 /// The number of recent deliveries among which a merge is sought.
 const MAX_DELIVERIES: usize = 256;
@@ -27,7 +27,7 @@ pub struct Merge {
 impl Merge {
     /// Returns the latest merge of two different states of the focused key, up to the playhead.
     /// A question hides it.
-    pub fn latest(snapshot: &Snapshot) -> Option<Self> {
+    pub fn latest(snapshot: &MaskedSnapshot) -> Option<Self> {
         if snapshot.script.has_question() {
             return None;
         }
@@ -52,7 +52,7 @@ impl Merge {
             .find_map(|fact| Self::of_delivery(fact, snapshot, &chart))
     }
 
-    fn of_delivery(delivery: &Fact, snapshot: &Snapshot, chart: &KeyChart) -> Option<Self> {
+    fn of_delivery(delivery: &Fact, snapshot: &MaskedSnapshot, chart: &KeyChart) -> Option<Self> {
         let EventKind::Delivered {
             message,
             from,

@@ -2,7 +2,7 @@
 
 use laggard_sim::{NodeId, SimDuration, SimTime, data::Version};
 
-use crate::snapshot::{Snapshot, gossip_scaling::MAX_ROUNDS};
+use crate::snapshot::{MaskedSnapshot, gossip_scaling::MAX_ROUNDS};
 
 /// How the latest write of a key has spread.
 #[derive(Debug, Clone, PartialEq)]
@@ -21,7 +21,7 @@ pub struct Spread<'a> {
 
 impl<'a> Spread<'a> {
     /// Returns `None` before the first write of the focused key, and while a question hides a replica.
-    pub fn of(snapshot: &'a Snapshot) -> Option<Self> {
+    pub fn of(snapshot: &'a MaskedSnapshot) -> Option<Self> {
         if snapshot.hidden_replica().is_some() {
             return None;
         }

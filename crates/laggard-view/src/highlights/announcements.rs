@@ -12,7 +12,7 @@ use laggard_sim::{KeyId, NodeId, OperationId, SharedSort, action::NodeFault};
 use crate::{
     incident::{Incident, IncidentKind},
     snapshot::{
-        Snapshot,
+        MaskedSnapshot,
         highlight::{Alarm, Announcement, Place, Topic},
         verdict::{OperationVerdict, VerdictKind},
     },
@@ -24,7 +24,7 @@ struct Candidate {
     step: u64,
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the current verdicts and alarms, and whether a loss is among them or covered by one.
     /// `named` is the operation that the caption speaks of, whose verdict is always current.
     ///

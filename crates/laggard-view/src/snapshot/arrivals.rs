@@ -5,6 +5,8 @@ use std::sync::Arc;
 use laggard_run::Timeline;
 use laggard_sim::{EventKind, KeyId, NodeId, RunPosition, WriteId, protocol::MessageKind};
 
+use crate::repair_mechanism::RepairMechanism;
+
 /// The number of arrivals that a snapshot has.
 const MAX_ARRIVALS: usize = 128;
 
@@ -26,40 +28,6 @@ pub(crate) struct Arrival {
 pub(crate) struct Carrier {
     pub(crate) from: NodeId,
     pub(crate) kind: MessageKind,
-}
-
-/// A way in which a replica gets a write that it has missed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RepairMechanism {
-    /// Two replicas compare their data.
-    AntiEntropy,
-    /// Another replica has kept the write for it.
-    Hint,
-    /// A read has noticed that it is behind.
-    ReadRepair,
-}
-
-impl RepairMechanism {
-    /// Returns the mechanism that sends messages of this kind, if one does.
-    pub fn of(kind: MessageKind) -> Option<Self> {
-        match kind {
-            MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare => {
-                Some(Self::AntiEntropy)
-            }
-            MessageKind::Hint => Some(Self::Hint),
-            MessageKind::Repair => Some(Self::ReadRepair),
-            _ => None,
-        }
-    }
-
-    /// Returns the name that it has everywhere on the screen.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::AntiEntropy => "anti-entropy",
-            Self::Hint => "hint",
-            Self::ReadRepair => "read repair",
-        }
-    }
 }
 
 impl Arrival {

@@ -12,7 +12,7 @@ use laggard_sim::{
     protocol::ReplicaRole,
 };
 
-use crate::snapshot::Snapshot;
+use crate::snapshot::MaskedSnapshot;
 
 /// A probe performs at most this many steps, because the user waits for the next frame.
 const MAX_PROBE_STEPS: usize = 4_000;
@@ -138,7 +138,7 @@ impl SideAvailability {
     }
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns what a client on the side of `node` can do now. Returns `None` if that is uncertain,
     /// or if it could give away the answer to a question.
     pub fn side_availability(&self, node: NodeId) -> Option<SideAvailability> {

@@ -6,10 +6,10 @@ use laggard_explain::sentences::CommandLabel;
 use laggard_run::LoggedCommand;
 use laggard_sim::{OperationId, RunPosition};
 
-use super::{Snapshot, cache::SnapshotCache};
+use super::{MaskedSnapshot, Snapshot, cache::SnapshotCache};
 use crate::command_label::command_label;
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns true after a rewind, unless a question hides the future.
     pub fn shows_future(&self) -> bool {
         self.playhead.is_in_past() && !self.script.has_question()
@@ -60,7 +60,9 @@ impl Snapshot {
     pub fn is_commanded(&self, op: OperationId) -> bool {
         self.run.logged_op(op).is_some()
     }
+}
 
+impl Snapshot {
     /// Returns the snapshot at the end of this branch, and caches it. Returns `None` if that
     /// snapshot lacks old operations of this one, because the history keeps only the newest.
     pub fn at_end(&self) -> Option<Self> {

@@ -9,8 +9,8 @@ use laggard_sim::{
     protocol::ReplicaRole,
 };
 
-use super::step_focus::answering_step;
-use crate::snapshot::Snapshot;
+use super::{masked::Maskable, step_focus::answering_step};
+use crate::snapshot::MaskedSnapshot;
 use laggard_explain::sentences::cache_message_noun;
 
 /// A trace has at most this many steps at the cache for the readers, and as many for the writers.
@@ -43,8 +43,9 @@ pub struct TraceStep {
     pub remark: Option<&'static str>,
     /// Where the step goes.
     pub target: TraceTarget,
-    /// The value that the step brings or fetches.
-    pub value: Option<KeyState>,
+    /// The value that the step brings or fetches. A hit, a fill and a set would all tell what a
+    /// hidden cache holds.
+    pub value: Option<Maskable<KeyState>>,
     /// How far the step has come.
     pub progress: TraceProgress,
 }
@@ -218,7 +219,7 @@ pub enum OutdatedEntry {
     Differs,
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns how far the entry of `key` in `cache` is behind, if it lacks an acknowledged write.
     pub(crate) fn cache_staleness(&self, cache: CacheId, key: KeyId) -> Option<Staleness> {
         let entry = self.view.cache_entry(cache, key)?;
@@ -347,6 +348,11 @@ impl Snapshot {
         let mut steps = Vec::new();
         for cache in self.drawn_caches() {
             let mut own = self.steps_of(cache);
+            if self.hidden_cache() == Some(cache) {
+                for value in own.iter_mut().filter_map(|it| it.step.value.as_mut()) {
+                    *value = Maskable::Hidden;
+                }
+            }
             if self.shows_several_caches() {
                 keep_last(&mut own, MAX_STEPS_OF_SEVERAL, |_| true);
             }
@@ -428,7 +434,7 @@ impl Snapshot {
             op,
             client: Some(read.client),
             remark: Some(AROUND),
-            value: read.found().cloned(),
+            value: read.found().cloned().map(Maskable::Shown),
             progress: match read.found() {
                 Some(_) => TraceProgress::Fetched,
                 None => self.progress_at_store(op),
@@ -486,7 +492,7 @@ impl Snapshot {
             _ => return None,
         };
         Some(TraceStep {
-            value: event.value().cloned(),
+            value: event.value().cloned().map(Maskable::Shown),
             ..step
         })
     }
@@ -559,7 +565,7 @@ impl Snapshot {
         let step = TraceStep {
             op: message.op,
             client: message.client,
-            value: message.value.clone(),
+            value: message.value.clone().map(Maskable::Shown),
             progress,
             ..TraceStep::of_message(message.kind, message.value.is_some())
         };

@@ -10,13 +10,13 @@ use laggard_sim::{
 use laggard_support::text::clip;
 use unicode_width::UnicodeWidthStr;
 
-use super::Snapshot;
+use super::MaskedSnapshot;
 
 /// The number of recent commands that are searched for the use of a cache.
 const SEARCHED_COMMANDS: usize = 256;
 const FIRST: CacheId = CacheId(0);
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns true if the run has a cache at this instant.
     pub fn has_cache(&self) -> bool {
         self.run.simulation().settings().cache.is_some()

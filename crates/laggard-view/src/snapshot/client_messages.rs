@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{EventKind, NodeId, OperationId, PartitionId, RunPosition, net::ClientMessage};
 
-use crate::snapshot::Snapshot;
+use crate::snapshot::MaskedSnapshot;
 
 /// The number of recent facts that are searched.
 const SEARCHED_FACTS: usize = 8_192;
@@ -56,7 +56,7 @@ pub(super) fn connection_events(timeline: &Timeline) -> BTreeMap<OperationId, Co
     events
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the replica at which an operation is shown. That is the one which its client asked
     /// last, unless a partition has kept the two apart. It is then shown beside its client.
     pub fn replica_of_operation(&self, operation: &RunOperation) -> Option<NodeId> {

@@ -6,7 +6,7 @@ use laggard_explain::cause::{Cause, CauseDepth};
 use laggard_sim::{EventKind, KeyId, RunPosition, action::Command, data::CausalOrder};
 
 use super::{
-    Snapshot,
+    MaskedSnapshot, Snapshot,
     cache::{BriefInput, SnapshotCache},
     highlight::Highlight,
 };
@@ -24,7 +24,7 @@ const RECENT_REQUESTS: usize = 8;
 /// A figure has at most this many keys. It counts the requests on the others.
 const MAX_FIGURE_KEYS: usize = 32;
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the brief form of `diagram`, which must be that of this snapshot, with the row that the
     /// user has `chosen`. `height_of` returns the rows that a line needs in `room`.
     pub fn brief(
@@ -48,7 +48,7 @@ impl Snapshot {
             },
             problem: (
                 self.run.ledger().anomalies().count(),
-                self.diagnosis.reported_read,
+                self.reported_read,
                 self.script.has_question(),
             ),
         };
@@ -114,28 +114,6 @@ impl Snapshot {
         (!self.script.has_question()).then(|| event.relation(chosen))
     }
 
-    /// Returns the run as it was before the step of `row`, and caches it.
-    #[must_use]
-    pub fn before_row(&self, row: &Row) -> Self {
-        let position = row.position_before();
-        let mut answers = self.lock_answers();
-        answers.earlier.take_if(|known| {
-            !Arc::ptr_eq(&self.scenario, &known.scenario)
-                || self.run.generation() != known.run.generation()
-                || known.run.position().step != position.step
-        });
-        let earlier = answers.earlier.get_or_insert_with(|| {
-            let mut timeline = self.run.copy(None);
-            timeline.seek(position);
-            Box::new(Self::of(
-                &timeline,
-                self.focus.key,
-                &mut SnapshotCache::default(),
-            ))
-        });
-        earlier.with_focus(self.focus.key)
-    }
-
     /// Returns the diagram of this branch. It includes what follows the playhead, unless that would
     /// give an answer away.
     pub fn diagram(&self, selection: Selection) -> RunDiagram {
@@ -160,50 +138,6 @@ impl Snapshot {
             Some(self.detail())
         };
         self.record_until(end, detail, recorder)
-    }
-
-    /// Returns the diagram from the position `from` to the playhead. It has every key that is used or
-    /// that changes in this time, unless the caller names the `only_key`.
-    pub fn diagram_since(&self, from: RunPosition, only_key: Option<KeyId>) -> DiagramPart {
-        let first_row = |diagram: &Diagram| {
-            let rows = &diagram.rows;
-            rows.partition_point(|row| row.position.by_time() < from.by_time())
-        };
-        let all = self.diagram_of_all_keys().diagram;
-        let (earlier_rows, rows) = all.rows.split_at(first_row(&all));
-        let (mut keys, selection) = match only_key {
-            _ if self.drawing().has_clocks() => (vec![self.focus.key], Selection::Copies),
-            Some(key) => (vec![key], Selection::Relevant),
-            None => (keys_in(rows, &all), Selection::Relevant),
-        };
-        if keys.is_empty() {
-            keys.push(self.focus.key);
-        }
-
-        let end = self.run.position();
-        let before = rows.first().map_or(end, Row::position_before);
-        let mut recorder = Recorder::new(&self.run, keys, selection);
-        let earlier = self.record_until(before, None, &mut recorder);
-        let mut run = self.record_until(end, None, &mut recorder);
-        run.chatter = run.chatter.since(earlier.chatter);
-        run.other_requests -= earlier.other_requests;
-        let mut begins = None;
-        if !earlier_rows.is_empty() {
-            begins = Some(before.time);
-            run.begins = None;
-        }
-        DiagramPart {
-            first_row: first_row(&run.diagram),
-            run,
-            begins,
-        }
-    }
-
-    /// Returns the heading of each act but the first, up to the playhead.
-    pub fn later_acts(&self) -> Vec<Row> {
-        let diagram = self.diagram_of_all_keys().diagram;
-        let headings = later_acts(&diagram).into_iter();
-        headings.map(|row| diagram.rows[row].clone()).collect()
     }
 
     /// Returns the diagram up to the playhead, with the keys of the latest requests.
@@ -286,6 +220,74 @@ impl Snapshot {
         }
         keys.sort();
         keys
+    }
+}
+
+impl Snapshot {
+    /// Returns the run as it was before the step of `row`, and caches it.
+    #[must_use]
+    pub fn before_row(&self, row: &Row) -> Self {
+        let position = row.position_before();
+        let mut answers = self.lock_answers();
+        answers.earlier.take_if(|known| {
+            !Arc::ptr_eq(&self.scenario, &known.scenario)
+                || self.run.generation() != known.run.generation()
+                || known.run.position().step != position.step
+        });
+        let earlier = answers.earlier.get_or_insert_with(|| {
+            let mut timeline = self.run.copy(None);
+            timeline.seek(position);
+            Box::new(Self::of(
+                &timeline,
+                self.focus.key,
+                &mut SnapshotCache::default(),
+            ))
+        });
+        earlier.with_focus(self.focus.key)
+    }
+
+    /// Returns the diagram from the position `from` to the playhead. It has every key that is used or
+    /// that changes in this time, unless the caller names the `only_key`.
+    pub fn diagram_since(&self, from: RunPosition, only_key: Option<KeyId>) -> DiagramPart {
+        let first_row = |diagram: &Diagram| {
+            let rows = &diagram.rows;
+            rows.partition_point(|row| row.position.by_time() < from.by_time())
+        };
+        let all = self.diagram_of_all_keys().diagram;
+        let (earlier_rows, rows) = all.rows.split_at(first_row(&all));
+        let (mut keys, selection) = match only_key {
+            _ if self.drawing().has_clocks() => (vec![self.focus.key], Selection::Copies),
+            Some(key) => (vec![key], Selection::Relevant),
+            None => (keys_in(rows, &all), Selection::Relevant),
+        };
+        if keys.is_empty() {
+            keys.push(self.focus.key);
+        }
+
+        let end = self.run.position();
+        let before = rows.first().map_or(end, Row::position_before);
+        let mut recorder = Recorder::new(&self.run, keys, selection);
+        let earlier = self.record_until(before, None, &mut recorder);
+        let mut run = self.record_until(end, None, &mut recorder);
+        run.chatter = run.chatter.since(earlier.chatter);
+        run.other_requests -= earlier.other_requests;
+        let mut begins = None;
+        if !earlier_rows.is_empty() {
+            begins = Some(before.time);
+            run.begins = None;
+        }
+        DiagramPart {
+            first_row: first_row(&run.diagram),
+            run,
+            begins,
+        }
+    }
+
+    /// Returns the heading of each act but the first, up to the playhead.
+    pub fn later_acts(&self) -> Vec<Row> {
+        let diagram = self.diagram_of_all_keys().diagram;
+        let headings = later_acts(&diagram).into_iter();
+        headings.map(|row| diagram.rows[row].clone()).collect()
     }
 }
 

@@ -6,9 +6,9 @@ use laggard_sim::{
     protocol::sql::ProcessState, scenario::DatabaseSystem,
 };
 
-use super::{Snapshot, freshness::ReplicaFreshness, highlight::Highlight};
+use super::{MaskedSnapshot, freshness::ReplicaFreshness, highlight::Highlight};
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns true if a replica has left the cluster and does not run. The screen leaves it out.
     pub fn is_gone(&self, node: NodeId) -> bool {
         crate::sides::is_gone(&self.view, node)

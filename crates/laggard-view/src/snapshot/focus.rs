@@ -19,7 +19,7 @@ use super::{
 #[derive(Debug, Clone)]
 pub struct FocusView {
     /// The key that the answers are about. It is the one that the script named last, unless
-    /// [`Snapshot::with_focus`](super::Snapshot::with_focus) has chosen another.
+    /// [`MaskedSnapshot::with_focus`](super::MaskedSnapshot::with_focus) has chosen another.
     pub key: KeyId,
     /// Increases whenever the script or a new preset names a key, which the screen then switches
     /// to.
@@ -28,7 +28,7 @@ pub struct FocusView {
     pub convergence: LazyValue<ConvergenceStatus>,
     /// The effects of the next messages if they arrived now.
     pub delivery_previews: LazyValue<DeliveryPreviews>,
-    /// See [`Snapshot::side_availability`](super::Snapshot::side_availability).
+    /// See [`MaskedSnapshot::side_availability`](super::MaskedSnapshot::side_availability).
     pub(crate) probed_sides: Arc<OnceLock<Vec<ProbedSide>>>,
 }
 

@@ -1,4 +1,4 @@
-//! The list of what a frame must tell. [`Snapshot::highlights`](super::Snapshot::highlights)
+//! The list of what a frame must tell. [`highlights`](super::MaskedSnapshot::highlights)
 //! computes it.
 
 use std::sync::OnceLock;
@@ -13,7 +13,7 @@ use crate::incident::Incident;
 pub enum Highlight {
     /// An operation with its client, and with its value once it has one.
     Operation(OperationId),
-    /// The word of the [verdict](super::Snapshot::verdict_on) on an operation.
+    /// The word of the [verdict](super::MaskedSnapshot::verdict_on) on an operation.
     Verdict(OperationId),
     /// Trouble that belongs to no operation.
     Alarm(Alarm),

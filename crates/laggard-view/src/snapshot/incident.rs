@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard_explain::{ShownProblem, Violation, diagnosis::DiagnosisSubject};
 use laggard_run::check::{VerdictSubject, run_history::RunOperation};
 
-use super::Snapshot;
+use super::{MaskedSnapshot, Snapshot};
 use crate::incident::{
     Incident, IncidentKind, commanded_operations, find_violation, incident_of_anomaly,
     incident_of_read, recent_anomalies,
@@ -15,6 +15,18 @@ impl Snapshot {
     /// Returns the incident of which `operation` is the witness. The loss or the order of a write
     /// is found only among the latest anomalies.
     pub fn incident_of(&self, operation: &RunOperation) -> Option<Incident> {
+        self.masked.incident_of(operation)
+    }
+
+    /// Returns the latest incident whose witness is not an operation of the workload.
+    pub fn latest_commanded_incident(&self) -> Option<Incident> {
+        self.masked.latest_commanded_incident()
+    }
+}
+
+impl MaskedSnapshot {
+    /// See [`Snapshot::incident_of`].
+    pub(crate) fn incident_of(&self, operation: &RunOperation) -> Option<Incident> {
         let timeline = &*self.run;
         if operation.act.is_read() {
             return incident_of_read(timeline, operation);
@@ -44,8 +56,8 @@ impl Snapshot {
         })
     }
 
-    /// Returns the latest incident whose witness is not an operation of the workload.
-    pub fn latest_commanded_incident(&self) -> Option<Incident> {
+    /// See [`Snapshot::latest_commanded_incident`].
+    pub(crate) fn latest_commanded_incident(&self) -> Option<Incident> {
         commanded_operations(&self.run)
             .filter_map(|operation| self.incident_of(operation))
             .max_by_key(|incident| incident.position)

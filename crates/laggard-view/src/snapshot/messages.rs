@@ -5,9 +5,9 @@ use laggard_sim::{
     protocol::MessageKind,
 };
 
-use super::{DroppedMessage, Snapshot, severed::SeveredCopy};
+use super::{DroppedMessage, MaskedSnapshot, severed::SeveredCopy};
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the settings of the links.
     pub fn network(&self) -> &Network {
         self.run.simulation().network()

@@ -4,15 +4,25 @@ use laggard_explain::stage::StageResult;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, protocol::program::ProgramFailure};
 
-use super::{Snapshot, StageEnding};
+use super::{MaskedSnapshot, StageEnding};
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the status that the program reports at `node`, unless a question hides that replica.
     pub fn program_status(&self, node: NodeId) -> Option<&str> {
-        if self.hidden_replica() == Some(node) {
-            return None;
-        }
-        self.view.replica(node).program.as_ref()?.status.as_deref()
+        self.shown_replica(node)?
+            .program
+            .as_ref()?
+            .status
+            .as_deref()
+    }
+
+    /// Returns what the program has last printed at `node`, unless a question hides that replica.
+    pub fn program_output(&self, node: NodeId) -> Option<&str> {
+        self.shown_replica(node)?
+            .program
+            .as_ref()?
+            .printed
+            .as_deref()
     }
 
     /// Returns the operation that went wrong in that failure.

@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 
 use super::{
-    Snapshot,
+    MaskedSnapshot,
     arrivals::Arrival,
     cache::SnapshotCache,
     client_messages::{ClientDrop, ConnectionEvent, connection_events},
@@ -33,9 +33,9 @@ pub struct RecentView {
     pub events: Arc<[Arc<EventLine>]>,
     /// The latest writes that replicas have stored or ignored, newest first.
     pub(crate) arrivals: Arc<[Arrival]>,
-    /// See [`Snapshot::dropped_messages`](super::Snapshot::dropped_messages).
+    /// See [`MaskedSnapshot::dropped_messages`](super::MaskedSnapshot::dropped_messages).
     pub(crate) dropped_messages: LazyValue<Vec<DroppedMessage>>,
-    /// See [`Snapshot::severed_copies`](super::Snapshot::severed_copies).
+    /// See [`MaskedSnapshot::severed_copies`](super::MaskedSnapshot::severed_copies).
     pub(crate) severed_copies: LazyValue<Vec<SeveredCopy>>,
     /// What has last happened between the client and the replica of each recent operation.
     pub(crate) connection_events: LazyValue<BTreeMap<OperationId, ConnectionEvent>>,
@@ -123,7 +123,7 @@ impl RecentView {
     }
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the recent events, the oldest first, without those that would answer a question.
     pub fn shown_events(&self) -> impl Iterator<Item = &EventLine> {
         let hidden = self.hidden_replica();

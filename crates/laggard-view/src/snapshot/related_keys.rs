@@ -3,7 +3,7 @@
 use laggard_run::{CommandSource, Timeline, check::run_history::RunOperation};
 use laggard_sim::{KeyId, OperationOutcome, action::Command};
 
-use crate::snapshot::Snapshot;
+use crate::snapshot::MaskedSnapshot;
 
 /// The number of recent operations that [`related_key`] searches.
 const RECENT_OPERATIONS: usize = 8;
@@ -12,7 +12,7 @@ const MAX_LOOKBACK: usize = 256;
 /// The number of keys for which a replica's card has rows.
 const MAX_SHOWN_KEYS: usize = 8;
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the focused key and the keys that are in use, sorted by id.
     ///
     /// A lesson shows one example after the other, so its script only adds a key that belongs to the

@@ -8,7 +8,7 @@ use laggard_sim::{
     data::{KeyState, Version},
 };
 
-use super::Snapshot;
+use super::MaskedSnapshot;
 
 /// The number of recent operations on the shown keys that are followed.
 const FOLLOWED_OPERATIONS: usize = 64;
@@ -17,7 +17,7 @@ const OWN_OPERATION_TIME: Duration = Duration::from_secs(5);
 /// The number of recent operations that are searched for the user's own.
 const SEARCHED_FOR_OWN: usize = 1_000;
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the recent operations on `keys`, the newest first. The user's own operation comes
     /// before those of a workload, which are left out if they are too many to follow.
     pub fn followed_operations<'a>(
@@ -51,10 +51,11 @@ impl Snapshot {
     }
 
     /// Returns the state that a replica's card shows. This is what the replica holds, without the
-    /// uncommitted writes that it hides from its readers.
-    pub fn shown_state(&self, node: NodeId, key: KeyId) -> Cow<'_, KeyState> {
+    /// uncommitted writes that it hides from its readers. A question may hide it.
+    pub fn shown_state(&self, node: NodeId, key: KeyId) -> Option<Cow<'_, KeyState>> {
+        let held = self.held(node, key)?;
         let committed = self.committed_state(node, key);
-        committed.map_or(Cow::Borrowed(self.held(node, key)), Cow::Owned)
+        Some(committed.map_or(Cow::Borrowed(held), Cow::Owned))
     }
 
     pub(super) fn committed_state(&self, node: NodeId, key: KeyId) -> Option<KeyState> {
@@ -88,7 +89,9 @@ impl Snapshot {
         if operation.cached.is_some() && operation.found().is_some() {
             return !self.is_still_cached(operation);
         }
-        let held = self.shown_state(node, operation.key);
+        let Some(held) = self.shown_state(node, operation.key) else {
+            return false;
+        };
         let conflicts = self.view.settings.conflict_resolution(operation.key);
 
         match (&operation.answer, &operation.accepted) {
@@ -119,7 +122,9 @@ impl Snapshot {
 
     /// Returns true if an operation's write is lost, unless a question hides that.
     pub(crate) fn shows_loss_of(&self, operation: &RunOperation) -> bool {
-        !self.script.has_question() && operation.write().is_some_and(|write| self.is_lost(write))
+        operation
+            .write()
+            .is_some_and(|write| self.shows_as_lost(write))
     }
 
     /// Returns true if a partition separates a client from the replica of its finished operation. A

@@ -13,7 +13,8 @@ use laggard_sim::{
     },
 };
 
-use super::{Snapshot, arrivals::RepairMechanism};
+use super::{MaskedSnapshot, Snapshot};
+use crate::repair_mechanism::RepairMechanism;
 
 /// The trial of a read performs at most this many steps, because the user waits for the next frame.
 const MAX_TRIAL_STEPS: usize = 200;
@@ -27,6 +28,16 @@ pub struct ComingRepair {
     pub node: NodeId,
     /// The time until it arrives there.
     pub arrives_in: SimDuration,
+}
+
+impl MaskedSnapshot {
+    /// Returns the change that [`Snapshot::anti_entropy_change_for`] has put before `logged`.
+    pub(crate) fn anti_entropy_change_with(&self, logged: &LoggedCommand) -> Option<&Command> {
+        let mut log = self.run.log().iter().rev();
+        let before = log.find(|earlier| earlier.position < logged.position)?;
+        (may_have_companion(logged) && sets_anti_entropy(&before.command))
+            .then_some(&before.command)
+    }
 }
 
 impl Snapshot {
@@ -66,14 +77,6 @@ impl Snapshot {
             log.get(index + 1)
                 .is_none_or(|next| !may_have_companion(next))
         })
-    }
-
-    /// Returns the change that [`Self::anti_entropy_change_for`] has put before `logged`.
-    pub(crate) fn anti_entropy_change_with(&self, logged: &LoggedCommand) -> Option<&Command> {
-        let mut log = self.run.log().iter().rev();
-        let before = log.find(|earlier| earlier.position < logged.position)?;
-        (may_have_companion(logged) && sets_anti_entropy(&before.command))
-            .then_some(&before.command)
     }
 
     /// Returns the next repair of the focused key that a copy of the run has shown.

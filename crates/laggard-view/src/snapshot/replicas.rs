@@ -7,9 +7,9 @@ use laggard_sim::{
     action::{SessionGuarantee, SessionMechanism},
 };
 
-use crate::snapshot::Snapshot;
+use crate::snapshot::MaskedSnapshot;
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the number of a write among the versions of its key. The initial value is version 1.
     ///
     /// Code that has the version itself reads [`Version::number`](laggard_sim::data::Version::number).

@@ -3,7 +3,7 @@
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{EventKind, NodeId, OperationOutcome, WriteId, protocol::MessageKind};
 
-use super::{Snapshot, mitigation::SEARCHED_FACTS};
+use super::{MaskedSnapshot, mitigation::SEARCHED_FACTS};
 
 /// A reply to a read that differs from what its sender holds now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,7 +14,7 @@ pub struct OutdatedReply {
     pub newest: Option<WriteId>,
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the outdated replies among those that have counted for a recent `read`. A question
     /// hides them.
     pub fn outdated_replies(&self, read: &RunOperation) -> Vec<OutdatedReply> {

@@ -6,7 +6,7 @@ use laggard_explain::stage::{StageFailure, StageResult};
 use laggard_run::script::{JudgedChoice, LessonPrompt, StepPart};
 use laggard_sim::{action::Condition, scenario::PhoneAccess};
 
-use super::{Snapshot, playhead::PlayheadCount, step_focus::StepFocus};
+use super::{MaskedSnapshot, playhead::PlayheadCount, step_focus::StepFocus};
 
 /// The state of the preset's script.
 #[derive(Debug, Clone, Default)]
@@ -72,7 +72,7 @@ impl ScriptView {
     }
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the claim of the step that began last. A question hides it.
     pub fn current_claim(&self) -> Option<&Condition> {
         if self.script.has_question() {

@@ -8,7 +8,7 @@ use laggard_sim::{
     protocol::{LogView, primary::MemberRole, sql::LeaderLock},
 };
 
-use super::Snapshot;
+use super::{MaskedSnapshot, masked::Maskable};
 
 /// A discarded branch is shown until the replica has a write that was made at least this much later.
 const BRANCH_LIFETIME: SimDuration = SimDuration::secs(5);
@@ -33,26 +33,17 @@ pub enum Belief {
     Up,
 }
 
-impl Snapshot {
-    /// Returns the end of a replica's log, with its discarded entries while they are news. The log
-    /// of a hidden replica is empty.
-    pub fn log(&self, node: NodeId) -> Option<LogView> {
+impl MaskedSnapshot {
+    /// Returns the end of a replica's log, with its discarded entries while they are news.
+    pub fn log(&self, node: NodeId) -> Option<Maskable<LogView>> {
         let mut log = self.run.simulation().log_view(node)?;
         if self.hidden_replica() == Some(node) {
-            return Some(LogView {
-                length: 0,
-                entries: Vec::new(),
-                applied: 0,
-                committed: None,
-                applies_next_at: None,
-                diverged_from: None,
-                discarded: None,
-            });
+            return Some(Maskable::Hidden);
         }
         if !self.has_recent_branch(&log, node) {
             log.discarded = None;
         }
-        Some(log)
+        Some(Maskable::Shown(log))
     }
 
     /// Returns true if `node` has recently discarded entries, and has not received them again.
@@ -63,7 +54,7 @@ impl Snapshot {
         let Some(first) = branch.entries.first().map(|entry| &entry.version) else {
             return false;
         };
-        let held = self.held(node, first.key);
+        let held = self.run.simulation().held(node, first.key);
         let is_back = held.reflects(first, ConflictResolution::LogOrder)
             || log.entries.iter().any(|entry| entry.version.id == first.id);
         let has_newer_write = log.entries.last().is_some_and(|entry| {
@@ -84,9 +75,10 @@ impl Snapshot {
         }
         let log = self.run.simulation().log_view(node)?;
         let committed = log.committed?;
+        let held = self.held(node, key)?;
         let mut later = log.entries.iter().filter(|entry| entry.number > committed);
         later
-            .any(|entry| self.held(node, key).contains_id(entry.version.id))
+            .any(|entry| held.contains_id(entry.version.id))
             .then_some(CommitState::Uncommitted)
     }
 

@@ -13,13 +13,13 @@ use laggard_sim::{
 
 use crate::{
     sides::{Sides, named_replica, replica_on_side},
-    snapshot::Snapshot,
+    snapshot::MaskedSnapshot,
 };
 
 /// The number of recent operations that are searched for a client's last one.
 const SEARCHED_OPERATIONS: usize = 256;
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the [sides](Sides) of the partition, or all replicas as one side.
     pub fn sides(&self) -> Vec<Vec<NodeId>> {
         match Sides::of(&self.view).groups() {

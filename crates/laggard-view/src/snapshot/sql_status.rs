@@ -12,7 +12,7 @@ use laggard_sim::{
 };
 use laggard_support::text::{join, pluralize};
 
-use super::Snapshot;
+use super::MaskedSnapshot;
 
 /// The details panel names at most this many writes that wait to be applied.
 const MAX_NAMED_WRITES: usize = 4;
@@ -26,12 +26,12 @@ pub struct SqlStatus<'a> {
     pub view: &'a SqlServerView,
     /// The replication settings of the cluster.
     pub policy: &'a SqlPolicy,
-    snapshot: &'a Snapshot,
+    snapshot: &'a MaskedSnapshot,
 }
 
 impl<'a> SqlStatus<'a> {
     /// Returns the status of one server, or `None` if the cluster is not a SQL cluster.
-    pub fn of(node: NodeId, snapshot: &'a Snapshot) -> Option<Self> {
+    pub fn of(node: NodeId, snapshot: &'a MaskedSnapshot) -> Option<Self> {
         let view = snapshot.view.replicas.get(node.index())?.sql.as_ref()?;
         Some(Self {
             node,
@@ -42,7 +42,7 @@ impl<'a> SqlStatus<'a> {
     }
 
     /// Returns the status of every server, or nothing if the cluster is not a SQL cluster.
-    pub fn all(snapshot: &'a Snapshot) -> impl Iterator<Item = Self> {
+    pub fn all(snapshot: &'a MaskedSnapshot) -> impl Iterator<Item = Self> {
         (0..snapshot.view.replicas.len()).map_while(|index| Self::of(NodeId::at(index), snapshot))
     }
 

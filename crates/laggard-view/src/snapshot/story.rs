@@ -11,12 +11,8 @@ use laggard_sim::{
     protocol::primary::PromotionCause,
 };
 
-use super::{
-    Snapshot,
-    arrivals::{Arrival, RepairMechanism},
-    mitigation::MitigationKind,
-    verdict::VerdictKind,
-};
+use super::{MaskedSnapshot, arrivals::Arrival, mitigation::MitigationKind, verdict::VerdictKind};
+use crate::repair_mechanism::RepairMechanism;
 use crate::{audience::NAME_PREFIX, command_label::replaces_label};
 
 /// The number of recent commands that are searched, which keeps a frame cheap.
@@ -118,7 +114,7 @@ fn join_requests_and_answers(timed: &mut Vec<TimedEntry<'_>>) {
     }
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the story up to the playhead, or `None` before the user's first action. It leaves out
     /// the operations of a workload and of phones, and those on keys that are not shown.
     pub fn story(&self) -> Option<Story<'_>> {

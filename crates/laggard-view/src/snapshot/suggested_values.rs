@@ -12,7 +12,7 @@ use laggard_sim::{
 use laggard_support::{distinct, text::compact_value};
 use serde_json::{Map, Value as Json};
 
-use crate::snapshot::Snapshot;
+use crate::snapshot::{MaskedSnapshot, Snapshot};
 
 /// The names of colours in the palette. Yellow and orange would look like faults.
 const COLOURS: [&str; 5] = ["green", "red", "lilac", "plum", "blue"];
@@ -54,7 +54,7 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
 
 /// Returns at most `limit` values to choose from: the initial value, those of the script, and
 /// similar ones.
-pub fn suggest_values(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
+pub fn suggest_values(snapshot: &MaskedSnapshot, key: KeyId, limit: usize) -> Vec<Value> {
     let scenario = &snapshot.scenario;
     let values = initial_values(scenario, key)
         .cloned()
@@ -105,7 +105,7 @@ fn initial_values(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = &Valu
 }
 
 /// Returns the values at all replicas, and the initial value.
-fn shown_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
+fn shown_values(snapshot: &MaskedSnapshot, key: KeyId) -> Vec<&Value> {
     let held = snapshot
         .view
         .replicas

@@ -3,7 +3,7 @@
 use laggard_run::check::{Divergence, Phase, Score, ScoreColumns, TimeToConsistency};
 use laggard_sim::SimDuration;
 
-use super::Snapshot;
+use super::MaskedSnapshot;
 
 /// A run is busy if this many operations began within the last [`BUSY_WINDOW`].
 const BUSY_OPERATIONS: usize = 12;
@@ -13,7 +13,7 @@ const MIN_FOLLOWED_INTERVAL: SimDuration = SimDuration::millis(500);
 
 /// How a run has gone over time, up to the playhead.
 #[derive(Clone, Copy)]
-pub struct Measurements<'a>(&'a Snapshot);
+pub struct Measurements<'a>(&'a MaskedSnapshot);
 
 impl<'a> Measurements<'a> {
     /// Returns the periods with the same levels and faults, the oldest first.
@@ -23,7 +23,7 @@ impl<'a> Measurements<'a> {
 
     /// Divides the run into at most `count` periods of at least `min_length`.
     pub fn periods(self, count: usize, min_length: SimDuration) -> ScoreColumns {
-        let Snapshot { run, clock, .. } = self.0;
+        let MaskedSnapshot { run, clock, .. } = self.0;
         run.ledger()
             .score_columns(count, min_length, clock.shown_time)
     }
@@ -40,7 +40,7 @@ impl<'a> Measurements<'a> {
     }
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns `None` while a question hides a value, because the lag would tell that value.
     pub fn measurements(&self) -> Option<Measurements<'_>> {
         self.hidden_actor().is_none().then_some(Measurements(self))

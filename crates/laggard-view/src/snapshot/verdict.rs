@@ -7,7 +7,7 @@ use laggard_run::check::{
 };
 use laggard_sim::{KeyId, WriteId};
 
-use super::{Snapshot, mitigation::Mitigation};
+use super::{MaskedSnapshot, mitigation::Mitigation};
 use crate::incident::{Incident, IncidentKind};
 
 /// What is remarkable about the outcome of an operation.
@@ -55,7 +55,7 @@ impl VerdictKind {
     }
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the verdict on an operation, or `None` if it waits or has simply succeeded.
     ///
     /// An open question hides every verdict but a failure, which the client itself has seen.
@@ -128,9 +128,9 @@ impl Snapshot {
         let losses = self.logged_losses().filter(move |loss| loss.key == key);
         let latest = losses.enumerate();
         let latest = latest.take_while(move |(index, it)| *index == 0 || it.position.step >= since);
-        latest.map(|(_, loss)| loss).filter(|loss| {
-            !self.script.has_question() && loss.write.is_some_and(|write| self.is_lost(write))
-        })
+        latest
+            .map(|(_, loss)| loss)
+            .filter(|loss| loss.write.is_some_and(|write| self.shows_as_lost(write)))
     }
 
     fn loss_of(&self, operation: &RunOperation) -> Option<OperationVerdict> {

@@ -7,7 +7,7 @@ use laggard_sim::{
     action::{Command, ConsistencyLevel, SemiSyncMode},
 };
 
-use crate::snapshot::Snapshot;
+use crate::snapshot::MaskedSnapshot;
 
 /// Once this percentage of the timeout has passed, the countdown is shown even if an answer may
 /// still come.
@@ -65,7 +65,7 @@ fn round_trip_between(simulation: &Simulation, one: NodeId, other: NodeId) -> Si
     network.typical(one, other) + network.typical(other, one)
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the time until anti-entropy starts to repair a fault.
     pub fn time_until_catch_up(&self) -> Option<SimDuration> {
         self.time_until(self.run.simulation().next_catch_up()?)

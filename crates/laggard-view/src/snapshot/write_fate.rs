@@ -35,8 +35,8 @@ pub enum WriteFate {
 }
 
 impl Snapshot {
-    /// Returns true if `write` is one of the [lost writes](Self::lost_writes). A question hides
-    /// that.
+    /// Returns true if `write` is one of the [lost writes](super::MaskedSnapshot::lost_writes). A
+    /// question hides that.
     pub fn counts_as_lost(&self, write: &RunOperation) -> bool {
         let Some(version) = acknowledged_version(write) else {
             return false;
@@ -65,7 +65,8 @@ impl Snapshot {
         }
         let acknowledged = acknowledged_version(write);
         let version = acknowledged.or_else(|| Some(&write.accepted.as_ref()?.version))?;
-        let (ledger, simulation) = (self.run.ledger(), self.run.simulation());
+        let ledger = self.run.ledger();
+        let simulation = self.run.simulation();
         let conflicts = simulation.settings().conflict_resolution(write.key);
         let is_crdt = simulation.settings().is_crdt(write.key);
         let record = self.record_of(version);
@@ -107,7 +108,8 @@ impl Snapshot {
     /// Returns true if `holds` is true for the focused key at every running replica, and no replica
     /// that is down has a write that could change this.
     fn is_settled(&self, holds: impl Fn(&KeyState) -> bool) -> bool {
-        let (key, simulation) = (self.focus.key, self.run.simulation());
+        let key = self.focus.key;
+        let simulation = self.run.simulation();
         let conflicts = simulation.settings().conflict_resolution(key);
         let groups = &self.focus.convergence.groups;
         let Some((agreed, _)) = groups.iter().find(|(held, _)| holds(held)) else {

@@ -7,7 +7,7 @@ use laggard_sim::{
     data::{CausalOrder, KeyState, Version},
 };
 
-use super::Snapshot;
+use super::MaskedSnapshot;
 
 /// A write that a replica has accepted.
 #[derive(Debug, Clone, Copy)]
@@ -24,7 +24,7 @@ pub struct ShownWrite<'a> {
     pub is_spreading: bool,
 }
 
-impl Snapshot {
+impl MaskedSnapshot {
     /// Returns the remembered writes of `key`, the oldest first.
     pub fn writes(&self, key: KeyId) -> impl Iterator<Item = ShownWrite<'_>> {
         self.run
@@ -65,12 +65,9 @@ impl Snapshot {
         written.or_else(|| initial.find(|version| version.id == write))
     }
 
-    /// Returns what a replica holds of `key`. A hidden replica holds nothing.
-    pub fn held(&self, node: NodeId, key: KeyId) -> &KeyState {
-        if self.hides(node, key) {
-            return &KeyState::Empty;
-        }
-        self.run.simulation().held(node, key)
+    /// Returns what a replica holds of `key`. A question may hide that.
+    pub fn held(&self, node: NodeId, key: KeyId) -> Option<&KeyState> {
+        (!self.hides(node, key)).then(|| self.run.simulation().held(node, key))
     }
 
     pub(super) fn hides(&self, node: NodeId, key: KeyId) -> bool {

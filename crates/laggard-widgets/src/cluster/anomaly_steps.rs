@@ -80,10 +80,7 @@ impl AnomalySteps {
         // A write can go wrong at another replica than the one that accepted it.
         if !is_at_contact && !witness.is_read {
             witness.verb_and_value += std::mem::take(&mut witness.place);
-            verdict = format!(
-                ",{verdict} at {}",
-                snapshot.view.replica_name(incident.node)
-            );
+            verdict = format!(",{verdict} at {}", snapshot.replica_name(incident.node));
         }
         witness.verb_and_value += scene.styles.span(verdict, ColourRole::Trouble);
         if is_at_contact {
@@ -192,7 +189,7 @@ impl Step {
         let name = clip(&snapshot.client_name(operation.client), MAX_NAME_WIDTH, "…");
         let place = match operation.cached {
             Some(hit) => &snapshot.cache_text(hit.cache),
-            None => snapshot.view.replica_name(node),
+            None => snapshot.replica_name(node),
         };
         let role = match &scene.acting {
             Some(acting) if acting.id == operation.client => ColourRole::Accent,

@@ -21,7 +21,9 @@ use laggard_explain::sentences::short_duration;
 use laggard_sim::{CacheId, NodeId, cache::CacheEventKind};
 use laggard_support::{text::clip, text_layout::cells};
 use laggard_term::theme::ColourRole;
-use laggard_view::{Highlight, OutdatedEntry, Place, Snapshot, TraceSide, TraceStep};
+use laggard_view::{
+    Highlight, Maskable, MaskedSnapshot, OutdatedEntry, Place, TraceSide, TraceStep,
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -104,7 +106,7 @@ impl<'a> CacheAndStore<'a> {
     }
 
     fn replica_count(&self) -> u16 {
-        cells(self.scene.snapshot.view.replicas.len())
+        cells(self.scene.snapshot.replicas().len())
     }
 
     fn draw_side_by_side(
@@ -247,7 +249,7 @@ impl<'a> CacheAndStore<'a> {
         let free = top.width.saturating_sub(cells(name.width() + 1));
         name.render(top, buffer);
         let remarks = self.remarks(cache).into_iter();
-        let role = if self.scene.focus().snapshot.view.is_cache_down(cache) {
+        let role = if self.scene.focus().snapshot.is_cache_down(cache) {
             ColourRole::Trouble
         } else {
             ColourRole::Text
@@ -270,24 +272,20 @@ impl<'a> CacheAndStore<'a> {
     /// Returns the forms of the text beside the name of the cache, the longest first.
     fn remarks(&self, cache: CacheId) -> Vec<String> {
         let snapshot = &self.scene.focus().snapshot;
-        let key = snapshot.focus.key;
-        if snapshot.view.is_cache_down(cache) {
+        let key = snapshot.key();
+        if snapshot.is_cache_down(cache) {
             return vec!["DOWN".to_owned()];
         }
-        if let Some(holder) = snapshot.view.lease_holder(cache, key) {
+        if let Some(holder) = snapshot.lease_holder(cache, key) {
             let name = snapshot.client_name(holder);
             return vec![format!("lease: {name}"), "lease".to_owned()];
         }
-        let expires = snapshot
-            .view
-            .cache_entry(cache, key)
-            .and_then(|entry| entry.expires);
-        let forms = match expires {
-            Some(expires) if !snapshot.hides_cache() => {
-                let left = short_duration(expires.since(snapshot.view.position.time));
+        let forms = match snapshot.cache_expiry(cache) {
+            Some(expires) => {
+                let left = short_duration(expires.since(snapshot.position().time));
                 vec![format!("expires in {left}"), format!("TTL {left}"), left]
             }
-            _ => Vec::new(),
+            None => Vec::new(),
         };
         // The bands of siblings leave no room for the card's own note.
         let card = Self::card(cache, self.scene.focus());
@@ -302,10 +300,7 @@ impl<'a> CacheAndStore<'a> {
 
     fn card(cache: CacheId, view: &KeyView) -> Card {
         let snapshot = &view.snapshot;
-        if snapshot.hidden_cache() == Some(cache) {
-            return Card::default();
-        }
-        let Some(entry) = snapshot.view.cache_entry(cache, view.key()) else {
+        let Some(entry) = snapshot.cache_entry(cache) else {
             return Card {
                 face: Face::Absent("empty"),
                 version: CardVersion::NoEntry,
@@ -315,6 +310,9 @@ impl<'a> CacheAndStore<'a> {
                     .collect(),
                 ..Card::default()
             };
+        };
+        let Maskable::Shown(entry) = entry else {
+            return Card::default();
         };
         let mut card = view.card_of_state(&entry.value);
         card.note
@@ -332,7 +330,7 @@ impl<'a> CacheAndStore<'a> {
     /// Returns the word for what has removed the last entry, unless a reader has missed since.
     fn removal(cache: CacheId, view: &KeyView) -> Option<&'static str> {
         let snapshot = &view.snapshot;
-        let steps = snapshot.cache_events(snapshot.focus.key).rev();
+        let steps = snapshot.cache_events(snapshot.key()).rev();
         for step in steps.filter(|step| step.event.cache == cache) {
             match step.event.kind {
                 CacheEventKind::Deleted { value: Some(_), .. } => return Some("deleted"),
@@ -349,7 +347,7 @@ impl<'a> CacheAndStore<'a> {
 }
 
 /// Returns `cache web1` in at most `width` columns. The name outlasts the word before it.
-pub(crate) fn cache_title(snapshot: &Snapshot, cache: CacheId, width: usize) -> String {
+pub(crate) fn cache_title(snapshot: &MaskedSnapshot, cache: CacheId, width: usize) -> String {
     let label = snapshot.cache_label(cache);
     if label.width() <= width {
         return label;

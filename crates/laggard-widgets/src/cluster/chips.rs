@@ -14,7 +14,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
-use laggard_view::{DroppedMessage, RepairMechanism, SeveredCopy, Snapshot};
+use laggard_view::{DroppedMessage, MaskedSnapshot, RepairMechanism, SeveredCopy};
 use ratatui::text::Span;
 
 use super::key_view::{KeyView, colour_of};
@@ -89,15 +89,15 @@ struct Waiting {
 
 impl Waiting {
     /// Under a workload nobody counts as waiting, because the requests could not be followed.
-    fn of(snapshot: &Snapshot) -> Self {
+    fn of(snapshot: &MaskedSnapshot) -> Self {
         let mut waiting = Self {
-            is_leaderless: snapshot.view.settings.protocol.has_no_leader(),
+            is_leaderless: snapshot.settings().protocol.has_no_leader(),
             ..Self::default()
         };
         if snapshot.has_fast_workload() {
             return waiting;
         }
-        for (op, coordinator) in &snapshot.view.open {
+        for (op, coordinator) in snapshot.open() {
             let Some(operation) = snapshot.operations.operation(*op) else {
                 continue;
             };
@@ -133,7 +133,7 @@ impl Waiting {
 }
 
 /// Returns the chips in the order of their arrival.
-pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip> {
+pub(super) fn chips(snapshot: &MaskedSnapshot, note: Option<&MessageNote>) -> Vec<Chip> {
     let waiting = Waiting::of(snapshot);
     let mut chips = Vec::new();
     for message in snapshot.shown_messages() {
@@ -150,9 +150,7 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             _ if note.is_some() => true,
             _ if snapshot.is_severed(message) => false,
             // It would look like a surviving copy of a write that its sender may have lost.
-            _ if !snapshot.view.is_up(message.from)
-                && snapshot.blocks(message.from, message.to) =>
-            {
+            _ if !snapshot.is_up(message.from) && snapshot.blocks(message.from, message.to) => {
                 false
             }
             // The chip would suggest that the follower lacks the write.
@@ -174,7 +172,7 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
         (message.held_since().is_some(), message.arrives, message.id)
     });
     remove_redundant_gossip(&mut chips, snapshot);
-    if snapshot.view.settings.anti_entropy == AntiEntropySchedule::AfterFault {
+    if snapshot.settings().anti_entropy == AntiEntropySchedule::AfterFault {
         // This exchange is the event that the class waits for, so it is as prominent as a write.
         for chip in chips
             .iter_mut()
@@ -188,18 +186,18 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
 
 /// Removes the anti-entropy that will change no replica, because it cannot get there or because its
 /// write arrives earlier. `chips` must be in the order of their arrival.
-fn remove_redundant_gossip(chips: &mut Vec<Chip>, snapshot: &Snapshot) {
-    if snapshot.view.settings.anti_entropy.is_off() {
+fn remove_redundant_gossip(chips: &mut Vec<Chip>, snapshot: &MaskedSnapshot) {
+    if snapshot.settings().anti_entropy.is_off() {
         return;
     }
     let mut delivered = BTreeSet::new();
     chips.retain(|chip| {
         let message = &chip.message;
         let is_copy = matches!(chip.payload(), Payload::Write | Payload::Gossip);
-        let arrives = message.blocked_by.is_none() && snapshot.view.is_up(message.to);
+        let arrives = message.blocked_by.is_none() && snapshot.is_up(message.to);
         let is_first = is_copy && arrives && delivered.insert((message.to, message.carries));
         // A push after a fault was announced, so its loss must be seen.
-        let is_lost_push = message.is_lost() && !snapshot.view.settings.anti_entropy.is_periodic();
+        let is_lost_push = message.is_lost() && !snapshot.settings().anti_entropy.is_periodic();
         is_first || is_lost_push || chip.payload() != Payload::Gossip || chip.note.is_some()
     });
 }
@@ -259,14 +257,14 @@ fn payload(kind: MessageKind, carries: Option<WriteId>) -> Payload {
 }
 
 /// Returns the messages with data that have just been dropped.
-pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &DroppedMessage> {
+pub(super) fn recent_drops(snapshot: &MaskedSnapshot) -> impl Iterator<Item = &DroppedMessage> {
     snapshot.dropped_messages().iter().filter(|dropped| {
         match payload(dropped.kind, dropped.carries) {
             Payload::Write | Payload::Answer => true,
             // Periodic gossip that does not arrive has had no chip.
             Payload::Gossip => {
                 dropped.reason != DropReason::Down
-                    && !snapshot.view.settings.anti_entropy.is_periodic()
+                    && !snapshot.settings().anti_entropy.is_periodic()
             }
             Payload::Signal(_) => dropped.kind == MessageKind::Program,
             Payload::Repetition => false,
@@ -289,7 +287,7 @@ impl Chip {
     }
 
     /// Returns true if the chip has data, a note or a new text, and no cut stands in its way.
-    pub(super) fn is_arriving(&self, snapshot: &Snapshot) -> bool {
+    pub(super) fn is_arriving(&self, snapshot: &MaskedSnapshot) -> bool {
         let is_minor = match self.payload {
             Payload::Signal(_) => self.note.is_none() && self.message.content.is_none(),
             Payload::Repetition => true,
@@ -318,7 +316,7 @@ impl Chip {
         let Some(content) = &self.message.content else {
             return label;
         };
-        let name = MessageLabel::find(&content.text, &views[0].snapshot.view);
+        let name = views[0].snapshot.message_label(&content.text);
         if name.is_none() && self.message.carries.is_some() {
             return label;
         }
@@ -345,11 +343,11 @@ impl Chip {
             return grey(self.message.kind.name());
         };
         let Some(view) = views.iter().find(|view| view.key() == version.key) else {
-            return grey(snapshot.view.key_name(version.key));
+            return grey(snapshot.key_name(version.key));
         };
 
         let text = view.labels.short(&version.value, MAX_VALUE_WIDTH);
-        if view.snapshot.view.settings.is_crdt(version.key) {
+        if view.snapshot.settings().is_crdt(version.key) {
             let state = snapshot.carried_state(self.message.id, version.key);
             return match state.and_then(KeyState::as_crdt) {
                 Some(state) => self.label_of_state(state, view),
@@ -390,9 +388,9 @@ impl Chip {
     /// names the sums that are new to its receiver, and not the update that caused it.
     fn label_of_state(&self, state: &CrdtState, view: &KeyView) -> ChipLabel {
         let value = &state.as_version().value;
-        let cluster = &view.snapshot.view;
+        let snapshot = &view.snapshot;
         let sum_at = |state: &CrdtState, actor| [state.added_at(actor), state.subtracted_at(actor)];
-        let held = view.held(self.message.to).as_crdt();
+        let held = view.held(self.message.to).and_then(KeyState::as_crdt);
         let is_new = |actor: &ActorId| {
             let known = held.map_or([0, 0], |held| sum_at(held, *actor));
             sum_at(state, *actor)
@@ -401,8 +399,8 @@ impl Chip {
                 .any(|(sum, known)| *sum > known)
         };
         let sum_text = |actor: ActorId| match sum_at(state, actor) {
-            [added, 0] => format!("{}: {added}", cluster.actor_name(actor)),
-            [added, taken] => format!("{}: {added}-{taken}", cluster.actor_name(actor)),
+            [added, 0] => format!("{}: {added}", snapshot.actor_name(actor)),
+            [added, taken] => format!("{}: {added}-{taken}", snapshot.actor_name(actor)),
         };
         let actors = state.seen().entries().map(|(actor, _)| actor);
         let mut forms = match value {

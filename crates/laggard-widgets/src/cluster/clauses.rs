@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{OperationPart, Snapshot};
+use laggard_view::{MaskedSnapshot, OperationPart};
 use ratatui::{style::Modifier, text::Span};
 
 use super::{key_view::colour_of, labels::ValueLabels};
@@ -51,13 +51,13 @@ impl Clause {
 }
 
 pub(super) struct Clauses<'a> {
-    pub(super) snapshot: &'a Snapshot,
+    pub(super) snapshot: &'a MaskedSnapshot,
     pub(super) styles: Styles<'a>,
     labels: BTreeMap<KeyId, ValueLabels>,
 }
 
 impl<'a> Clauses<'a> {
-    pub(super) fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+    pub(super) fn new(snapshot: &'a MaskedSnapshot, styles: Styles<'a>) -> Self {
         let keys = snapshot.shown_keys().into_iter();
         let labels = keys.map(|key| (key, ValueLabels::of(snapshot, key)));
         Self {
@@ -173,7 +173,7 @@ impl<'a> Clauses<'a> {
     /// Adds what an operation has written or found.
     fn add_object(&self, clause: &mut Clause, operation: &RunOperation) {
         let key = operation.key;
-        let name = short_name(self.snapshot.view.key_name(key));
+        let name = short_name(self.snapshot.key_name(key));
         let text = match (&*operation.act, operation.found()) {
             (KeyOperation::Write { value, .. }, _) if value.is_tombstone() => name,
             (KeyOperation::Write { value, .. }, _) => {
@@ -202,7 +202,7 @@ impl<'a> Clauses<'a> {
         let mut add = |word| clause.words.push((Detail::Least, word));
         add(self.text(" "));
         if self.names_key(key) {
-            add(self.text(format!("{}=", short_name(self.snapshot.view.key_name(key)))));
+            add(self.text(format!("{}=", short_name(self.snapshot.key_name(key)))));
         }
         if values.is_empty() {
             return add(self.text("nothing"));

@@ -5,7 +5,7 @@ use laggard_sim::{
     ClientId, ClientView,
     net::{ClientCut, ClientMessage},
 };
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 
 /// What will happen to the messages of a client.
 pub(super) struct ClientNote {
@@ -15,8 +15,12 @@ pub(super) struct ClientNote {
 
 impl ClientNote {
     /// Returns `None` if no cut names `client`, and no loss is ordered for it.
-    pub(super) fn of(client: ClientId, view: &ClientView, snapshot: &Snapshot) -> Option<Self> {
-        let cuts: Vec<ClientCut> = snapshot.view.cuts_of_client(client).collect();
+    pub(super) fn of(
+        client: ClientId,
+        view: &ClientView,
+        snapshot: &MaskedSnapshot,
+    ) -> Option<Self> {
+        let cuts: Vec<ClientCut> = snapshot.cuts_of_client(client).collect();
         let isolation = cuts.iter().find(|cut| matches!(cut, ClientCut::Isolate(_)));
         match (isolation, &cuts[..]) {
             (Some(cut), _) | (None, [cut]) => Some(Self::of_cut(cut, snapshot)),
@@ -28,14 +32,14 @@ impl ClientNote {
         }
     }
 
-    fn of_cut(cut: &ClientCut, snapshot: &Snapshot) -> Self {
+    fn of_cut(cut: &ClientCut, snapshot: &MaskedSnapshot) -> Self {
         let ClientCut::Link { node, only, .. } = cut else {
             return Self {
                 long: "cut off from all replicas".into(),
                 short: "cut off".into(),
             };
         };
-        let replica = snapshot.view.replica_name(*node);
+        let replica = snapshot.replica_name(*node);
         let (long, short) = match only {
             None => ("cut off from", "cut from"),
             Some(ClientMessage::Request) => ("no request reaches", "nothing to"),

@@ -10,7 +10,7 @@ mod words;
 use laggard_sim::SharedSort;
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
-use laggard_view::{Highlights, Snapshot};
+use laggard_view::{Highlights, MaskedSnapshot};
 
 use super::{
     acting_client::{ActingClient, MAX_NAME_WIDTH},
@@ -21,7 +21,6 @@ use super::{
 pub(super) use draw::{AnchoredLine, draw_lines};
 pub(super) use line::{ClientLine, is_balanced, operation_line};
 pub(super) use words::verb_and_value;
-pub(crate) use words::waiting_time;
 
 /// Returns at most one line for each replica, the newest first. The `acting` client may have
 /// one more. An older operation that still waits shares the longest form of its replica's line.
@@ -78,7 +77,7 @@ pub(super) fn client_lines(
     }
     // Of several idle clients at one replica, one with a note gets the line. A picture
     // without an acting client is that of a script or a game, in which all clients are at home.
-    let mut clients: Vec<_> = snapshot.view.active_clients().collect();
+    let mut clients: Vec<_> = snapshot.active_clients().collect();
     clients.shared_sort_by_key(|(client, view)| ClientNote::of(*client, view, snapshot).is_none());
     for (client, view) in clients {
         if !busy_clients.contains(&client)
@@ -98,14 +97,14 @@ pub(super) fn client_lines(
 }
 
 /// Returns true if a script or a workload lets the clients act from their homes.
-fn uses_homes(snapshot: &Snapshot) -> bool {
+fn uses_homes(snapshot: &MaskedSnapshot) -> bool {
     snapshot.script.next > 0 || snapshot.has_workload()
 }
 
 /// Shows the cuts and the ordered losses of each client. A client without a line of its own shares
 /// the line at its replica.
-fn add_notes(lines: &mut Vec<ClientLine>, snapshot: &Snapshot, styles: Styles<'_>) {
-    for (client, view) in snapshot.view.active_clients() {
+fn add_notes(lines: &mut Vec<ClientLine>, snapshot: &MaskedSnapshot, styles: Styles<'_>) {
+    for (client, view) in snapshot.active_clients() {
         let Some(note) = ClientNote::of(client, view, snapshot) else {
             continue;
         };

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use laggard_sim::{
     KeyId, NodeId,
-    data::{CrdtUpdate, Value, ValueKind, Version},
+    data::{CrdtUpdate, KeyState, Value, ValueKind, Version},
 };
 use laggard_support::text_layout::cells;
 use laggard_term::theme::ColourRole;
@@ -33,7 +33,7 @@ pub(super) fn has_counters(scene: &Scene<'_>) -> bool {
 }
 
 fn is_counter(scene: &Scene<'_>, key: KeyId) -> bool {
-    let kind = scene.snapshot.view.settings.kind(key);
+    let kind = scene.snapshot.settings().kind(key);
     matches!(kind, ValueKind::Counter | ValueKind::GrowCounter)
 }
 
@@ -83,8 +83,8 @@ impl<'a> CounterSums<'a> {
         }
     }
 
-    /// Returns the rows below the card of `node`: the forms of each label, and its number.
-    fn rows(&self, node: NodeId, height: u16) -> Vec<([String; 2], String)> {
+    /// Returns the rows below a card that shows `held`: the forms of each label, and its number.
+    fn rows(&self, held: &KeyState, height: u16) -> Vec<([String; 2], String)> {
         let mut rows = Vec::new();
         if let Some(initial) = self.initial()
             && usize::from(height) > self.updates.len()
@@ -93,16 +93,16 @@ impl<'a> CounterSums<'a> {
             rows.push((labels, initial.to_string()));
         }
         for (origin, updates) in &self.updates {
-            let name = self.scene.snapshot.view.replica_name(*origin);
+            let name = self.scene.snapshot.replica_name(*origin);
             let labels = [format!("counted at {name}"), name.to_owned()];
-            rows.push((labels, self.sums(updates, node)));
+            rows.push((labels, Self::sums(updates, held)));
         }
         rows
     }
 
     /// Returns the increments and decrements among `updates` that a replica has: `+1 -4`.
-    fn sums(&self, updates: &[&Version], node: NodeId) -> String {
-        let state = self.scene.focus().held(node).as_crdt();
+    fn sums(updates: &[&Version], held: &KeyState) -> String {
+        let state = held.as_crdt();
         let mut added = 0;
         let mut taken = 0;
         for version in updates {
@@ -127,15 +127,15 @@ impl<'a> CounterSums<'a> {
 
 impl Widget for CounterSums<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
-        let snapshot = self.scene.snapshot;
         for card in self.cards {
-            if snapshot.hidden_replica() == Some(card.node)
-                || !self.scene.focus().snapshot.is_owner(card.node)
-            {
+            let Some(held) = self.scene.focus().held(card.node) else {
+                continue;
+            };
+            if !self.scene.focus().snapshot.is_owner(card.node) {
                 continue;
             }
             let column = Rect::new(card.area.x, area.y, card.area.width, area.height);
-            let rows = self.rows(card.node, area.height);
+            let rows = self.rows(held, area.height);
             let column = column.inner(Margin::new(1, 0));
             let fits = |label: &str, number: &str| {
                 label.width() + 1 + number.width() <= usize::from(column.width)

@@ -19,8 +19,7 @@ pub(super) fn summary(scene: &Scene<'_>) -> Vec<Statement> {
     let count = format!("{} cut", pluralize(links.len() as u64, "link"));
     let names: Vec<String> = links.iter().map(|ends| cut_text(scene, *ends)).collect();
     let mut forms = vec![format!("{count}: {}", names.join(", "))];
-    let is_one_way =
-        |[one, other]: &[NodeId; 2]| snapshot.view.link_cut(*one, *other) != LinkCut::Both;
+    let is_one_way = |[one, other]: &[NodeId; 2]| snapshot.link_cut(*one, *other) != LinkCut::Both;
     if links.iter().all(is_one_way) {
         forms.push(format!("{count} one way"));
     }
@@ -33,8 +32,8 @@ pub(super) fn summary(scene: &Scene<'_>) -> Vec<Statement> {
 /// Names the ends of a cut link. If it is cut one way, an arrow shows the way that still works.
 fn cut_text(scene: &Scene<'_>, [one, other]: [NodeId; 2]) -> String {
     let snapshot = scene.snapshot;
-    let [first, second] = [one, other].map(|node| snapshot.view.replica_name(node));
-    match snapshot.view.link_cut(one, other) {
+    let [first, second] = [one, other].map(|node| snapshot.replica_name(node));
+    match snapshot.link_cut(one, other) {
         LinkCut::Outgoing => format!("{second} → {first} one way"),
         LinkCut::Incoming => format!("{first} → {second} one way"),
         LinkCut::Both | LinkCut::Whole => format!("{first} × {second}"),

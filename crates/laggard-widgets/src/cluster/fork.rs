@@ -25,7 +25,7 @@ use laggard_sim::{
 };
 use laggard_support::{text::clip, text_layout::cells};
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -125,12 +125,12 @@ impl<'a> Fork<'a> {
     /// The height of the compact form. Nothing is drawn in an area with fewer rows.
     pub const MIN_HEIGHT: u16 = 3;
 
-    /// Returns the fork of the [latest conflict](Snapshot::latest_conflict) of the shown key.
-    pub fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
+    /// Returns the fork of the [latest conflict](MaskedSnapshot::latest_conflict) of the shown key.
+    pub fn of(snapshot: &MaskedSnapshot, styles: Styles<'a>) -> Option<Self> {
         let conflict = snapshot.latest_conflict()?;
         let records = conflict.writes.iter();
         let winner = conflict.winner.version.id;
-        let labels = ValueLabels::of(snapshot, snapshot.focus.key);
+        let labels = ValueLabels::of(snapshot, snapshot.key());
         Some(Self {
             styles,
             ancestor: conflict
@@ -313,7 +313,8 @@ impl<'a> Fork<'a> {
         };
         let mut branches = self.branches(rows, |index| self.write_spans(index, dimensions, width));
         let is_spacious = rows >= Self::HEIGHT.into();
-        let (first, last) = (branches.remove(0), branches.pop().unwrap_or_default());
+        let first = branches.remove(0);
+        let last = branches.pop().unwrap_or_default();
         let mut lines = Vec::new();
         if self.is_sequence {
             lines.push(row(&trunk, "──► ", first));
@@ -366,7 +367,7 @@ fn padded(text: &str, width: usize) -> String {
 fn outcome(
     record: &WriteRecord,
     conflict: &Conflict<'_>,
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
     styles: Styles<'_>,
 ) -> Span<'static> {
     let write = record.version.id;
@@ -375,12 +376,7 @@ fn outcome(
         styles.span(if has_won { " shown" } else { " hidden" }, ColourRole::Text)
     } else if has_won || conflict.rule.keeps_siblings() {
         styles.span(" kept", ColourRole::Text)
-    } else if snapshot
-        .findings
-        .losses
-        .iter()
-        .any(|loss| loss.write == write)
-    {
+    } else if snapshot.shows_as_lost(write) {
         Span::styled(LOST, styles.alarm())
     } else {
         // This write does not count as lost, because some replica still holds it or it was never
@@ -390,7 +386,7 @@ fn outcome(
 }
 
 /// Returns the facts about the writes, beginning with the one by which the conflict rule decides.
-fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
+fn columns(conflict: &Conflict<'_>, snapshot: &MaskedSnapshot) -> Vec<Column> {
     let records = || conflict.writes.iter();
     let secondary = |cells| Column {
         label: "",
@@ -426,15 +422,15 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
 }
 
 /// Returns false in a lesson that does not teach version vectors.
-fn knows_vectors(snapshot: &Snapshot) -> bool {
+fn knows_vectors(snapshot: &MaskedSnapshot) -> bool {
     let mut steps = snapshot.scenario.script.iter();
     snapshot.scenario.lesson.is_none()
         || steps.any(|step| step.show == Some(Drawing::VersionVectors))
 }
 
 /// Returns who made a write, and where: `Ann, at lima`.
-fn writer(record: &WriteRecord, snapshot: &Snapshot) -> String {
-    let replica = snapshot.view.replica_name(record.coordinator);
+fn writer(record: &WriteRecord, snapshot: &MaskedSnapshot) -> String {
+    let replica = snapshot.replica_name(record.coordinator);
     match record.writer() {
         Some(client) => format!("{}, at {replica}", snapshot.client_name(client)),
         None => format!("at {replica}"),
@@ -445,7 +441,7 @@ fn writer(record: &WriteRecord, snapshot: &Snapshot) -> String {
 ///
 /// One vector can dominate the other although the writes are concurrent, because a dotted version
 /// does not claim to have seen its coordinator's earlier writes.
-fn vectors(records: &[&WriteRecord], snapshot: &Snapshot) -> Option<Vec<String>> {
+fn vectors(records: &[&WriteRecord], snapshot: &MaskedSnapshot) -> Option<Vec<String>> {
     let vectors: Vec<_> = records.iter().map(|it| it.version.history()).collect();
     for (index, later) in vectors.iter().enumerate() {
         for (earlier, record) in vectors[..index].iter().zip(records) {
@@ -459,18 +455,12 @@ fn vectors(records: &[&WriteRecord], snapshot: &Snapshot) -> Option<Vec<String>>
     let entries = vectors.iter().flat_map(VersionVector::entries);
     let mut actors: BTreeSet<ActorId> = entries.map(|(actor, _)| actor).collect();
     if snapshot.node_ids().count() <= MAX_FULL_VECTOR {
-        actors.extend(snapshot.view.first_actors());
+        actors.extend(snapshot.first_actors());
     }
     let texts = vectors.iter().map(|vector| {
         let entries: Vec<String> = actors
             .iter()
-            .map(|actor| {
-                format!(
-                    "{} {}",
-                    snapshot.view.actor_name(*actor),
-                    vector.get(*actor)
-                )
-            })
+            .map(|actor| format!("{} {}", snapshot.actor_name(*actor), vector.get(*actor)))
             .collect();
         format!("[{}]", entries.join(", "))
     });

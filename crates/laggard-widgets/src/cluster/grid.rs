@@ -49,7 +49,7 @@ const LOW_HEIGHT: u16 = 5;
 
 /// Draws all replicas and the legend. Returns the area of each replica.
 pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
-    let count = scene.snapshot.view.replicas.len();
+    let count = scene.snapshot.replicas().len();
     let [room, mut legend_area] = divide(area, count);
     if let Some(ribbons) = ribbons_area(area, count) {
         legend_area.height -= ribbons.height + 1;

@@ -64,7 +64,7 @@ impl<'a> KeyRows<'a> {
         for (row, view) in (0..).zip(self.views) {
             let card = |(index, area): (usize, &Rect)| Card {
                 key: has_several.then(|| CardKey {
-                    name: view.snapshot.view.key_name(view.key()).to_owned(),
+                    name: view.snapshot.key_name(view.key()).to_owned(),
                     is_chosen: self.marked == Some(view.key()),
                     is_compact: area.height < 2 * cells(self.views.len()),
                     banner_rows: area.height / 2,

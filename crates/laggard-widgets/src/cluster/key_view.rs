@@ -4,14 +4,14 @@ use std::borrow::Cow;
 
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{
-    KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
+    KeyId, NodeId, NodeStatus, ReplicaView, SharedSort, SimDuration, WriteId,
     action::Membership,
     data::{ConflictResolution, CrdtState, CrdtUpdate, KeyState, Value, Version},
     protocol::ReplicaRole,
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{CommitState, ReplicaFreshness, Snapshot, TraceSide};
+use laggard_view::{CommitState, MaskedSnapshot, ReplicaFreshness, TraceSide};
 use ratatui::text::Line;
 
 use super::{
@@ -27,7 +27,7 @@ const NOTE_VALUE_WIDTH: usize = 8;
 
 /// A snapshot that is focused on one key, with the labels of that key's values.
 pub(super) struct KeyView {
-    pub(super) snapshot: Snapshot,
+    pub(super) snapshot: MaskedSnapshot,
     pub(super) labels: ValueLabels,
     /// True if the picture has other keys too, so that a value needs the name of its key.
     pub(super) is_one_of_several: bool,
@@ -43,16 +43,16 @@ pub(crate) fn colour_of(value: &Value) -> String {
 }
 
 /// Returns a version such as `v2`, or an empty string if the write is forgotten.
-pub(super) fn short_version(snapshot: &Snapshot, write: WriteId) -> String {
+pub(super) fn short_version(snapshot: &MaskedSnapshot, write: WriteId) -> String {
     let number = snapshot.version_number(write);
     number.map_or_else(String::new, |number| format!("v{number}"))
 }
 
 impl KeyView {
-    pub(super) fn new(snapshot: &Snapshot, key: KeyId, is_one_of_several: bool) -> Self {
+    pub(super) fn new(snapshot: &MaskedSnapshot, key: KeyId, is_one_of_several: bool) -> Self {
         let snapshot = snapshot.with_focus(key);
         Self {
-            labels: ValueLabels::of(&snapshot, snapshot.focus.key),
+            labels: ValueLabels::of(&snapshot, snapshot.key()),
             snapshot,
             is_one_of_several,
         }
@@ -68,14 +68,14 @@ impl KeyView {
         if !self.is_one_of_several {
             return String::new();
         }
-        clip(self.snapshot.view.key_name(self.key()), MAX_KEY_WIDTH, "…") + separator
+        clip(self.snapshot.key_name(self.key()), MAX_KEY_WIDTH, "…") + separator
     }
 
     pub(super) fn key(&self) -> KeyId {
-        self.snapshot.focus.key
+        self.snapshot.key()
     }
 
-    pub(super) fn held(&self, node: NodeId) -> &KeyState {
+    pub(super) fn held(&self, node: NodeId) -> Option<&KeyState> {
         self.snapshot.held(node, self.key())
     }
 
@@ -84,12 +84,13 @@ impl KeyView {
         let versions = self
             .snapshot
             .node_ids()
-            .flat_map(|node| self.held(node).versions());
+            .filter_map(|node| self.held(node))
+            .flat_map(KeyState::versions);
         Some(versions.max_by_key(|version| version.id)?.value.to_string())
     }
 
     /// Returns the state that a replica's card shows.
-    pub(super) fn shown(&self, node: NodeId) -> Cow<'_, KeyState> {
+    pub(super) fn shown(&self, node: NodeId) -> Option<Cow<'_, KeyState>> {
         self.snapshot.shown_state(node, self.key())
     }
 
@@ -105,15 +106,18 @@ impl KeyView {
             return None;
         };
         let newest = *stale.missing.last()?;
-        let view = &self.snapshot.view;
-        let leads = view.replica(node).role.is_some_and(ReplicaRole::is_leader);
-        if leads && view.settings.protocol.has_primary() && self.has_one_log() {
+        let snapshot = &self.snapshot;
+        let leads = snapshot
+            .replica(node)
+            .role
+            .is_some_and(ReplicaRole::is_leader);
+        if leads && snapshot.settings().protocol.has_primary() && self.has_one_log() {
             return Some(newest);
         }
         let mut holders = self
             .snapshot
             .node_ids()
-            .filter(|other| self.held(*other).newest() == Some(newest));
+            .filter(|other| self.held(*other).and_then(KeyState::newest) == Some(newest));
         self.snapshot
             .write_at_risk(holders.next()?)
             .map(|record| record.version.id)
@@ -121,19 +125,17 @@ impl KeyView {
 
     /// Returns true if a replica owns the key or is about to own it.
     pub(super) fn takes_writes(&self, node: NodeId) -> bool {
-        self.snapshot.is_owner(node)
-            || self.snapshot.view.replica(node).will_own[self.key().index()]
+        self.snapshot.is_owner(node) || self.snapshot.replica(node).will_own[self.key().index()]
     }
 
     /// Returns true if a replica owns the key only until the present change of members ends.
     pub(super) fn hands_over(&self, node: NodeId) -> bool {
-        self.snapshot.is_owner(node)
-            && !self.snapshot.view.replica(node).will_own[self.key().index()]
+        self.snapshot.is_owner(node) && !self.snapshot.replica(node).will_own[self.key().index()]
     }
 
     /// Returns the card of a replica.
     pub(super) fn card(&self, node: NodeId, styles: Styles<'_>) -> Card {
-        if self.snapshot.hidden_replica() == Some(node) {
+        let Some((replica, shown)) = self.snapshot.shown_replica(node).zip(self.shown(node)) else {
             let forms = ["hidden for the question", "hidden"]
                 .map(String::from)
                 .into();
@@ -141,34 +143,35 @@ impl KeyView {
                 note: forms,
                 ..Card::default()
             };
-        }
+        };
+        let held = &replica.held[self.key().index()];
         if let Some(card) = self.stand_in_card(node, styles) {
             return card;
         }
         let mut card = if self.snapshot.is_owner(node) {
             Card {
-                note: self.note(node),
+                note: self.note(node, replica),
                 non_serving_role: self
                     .snapshot
                     .waits_for_copy(node)
                     .then_some(NonServingRole::Copying),
-                ..self.card_of_state(&self.shown(node))
+                ..self.card_of_state(&shown)
             }
         } else if self.takes_writes(node) {
             Card {
                 non_serving_role: Some(NonServingRole::FutureOwner),
-                ..self.card_of_state(self.held(node))
+                ..self.card_of_state(held)
             }
-        } else if self.snapshot.view.replica(node).membership == Membership::Left {
+        } else if replica.membership == Membership::Left {
             // Only a Redis replica is still drawn after it has left, and it goes on serving.
             Card {
                 note: vec!["on its own".to_owned(), "alone".to_owned()],
-                ..self.card_of_state(self.held(node))
+                ..self.card_of_state(held)
             }
-        } else if !self.held(node).is_empty() {
+        } else if !held.is_empty() {
             Card {
                 non_serving_role: Some(NonServingRole::FormerOwner),
-                ..self.card_of_state(self.held(node))
+                ..self.card_of_state(held)
             }
         } else {
             Card {
@@ -176,21 +179,21 @@ impl KeyView {
                 ..Card::default()
             }
         };
-        card.is_crashed = self.snapshot.view.replica(node).status == NodeStatus::Crashed;
-        card.is_frozen = self.snapshot.view.replica(node).status == NodeStatus::Frozen;
-        card.is_diskless = self.snapshot.view.runs_program();
-        card.badges = self.badges(node, styles);
-        self.show_expiry(node, &mut card, styles);
+        card.is_crashed = replica.status == NodeStatus::Crashed;
+        card.is_frozen = replica.status == NodeStatus::Frozen;
+        card.is_diskless = self.snapshot.runs_program();
+        card.badges = self.badges(node, replica, styles);
+        self.show_expiry(node, &shown, &mut card, styles);
         card
     }
 
     /// Returns the card of a running replica that does not own the key, but keeps a hint of it.
     fn stand_in_card(&self, node: NodeId, styles: Styles<'_>) -> Option<Card> {
         let snapshot = &self.snapshot;
-        if self.takes_writes(node) || !snapshot.view.is_up(node) {
+        if self.takes_writes(node) || !snapshot.is_up(node) {
             return None;
         }
-        let hints = &snapshot.view.replica(node).hints;
+        let hints = &snapshot.shown_replica(node)?.hints;
         let version = hints
             .iter()
             .filter_map(|hint| snapshot.version(hint.write))
@@ -199,7 +202,7 @@ impl KeyView {
         let badges = hints
             .iter()
             .filter(|hint| hint.write == version.id)
-            .map(|hint| hint_forms(snapshot.view.replica_name(hint.target), styles));
+            .map(|hint| hint_forms(snapshot.replica_name(hint.target), styles));
         Some(Card {
             colour: colour_of(&version.value),
             face: self.face(&version.value),
@@ -212,8 +215,7 @@ impl KeyView {
 
     /// Adds the time that the replica's version has left by the replica's clock. Once that is over,
     /// the card shows what a reader gets, and a badge shows the value that is still stored.
-    fn show_expiry(&self, node: NodeId, card: &mut Card, styles: Styles<'_>) {
-        let shown = self.shown(node);
+    fn show_expiry(&self, node: NodeId, shown: &KeyState, card: &mut Card, styles: Styles<'_>) {
         let [version] = shown.versions() else {
             return;
         };
@@ -351,40 +353,34 @@ impl KeyView {
     }
 
     /// Returns the forms of the most important note on a replica's version.
-    fn note(&self, node: NodeId) -> Vec<String> {
+    fn note(&self, node: NodeId, replica: &ReplicaView) -> Vec<String> {
         let snapshot = &self.snapshot;
-        let held = self.held(node);
-        let term = snapshot
-            .view
-            .replica(node)
-            .member
-            .as_ref()
-            .map(|member| member.term);
+        let held = &replica.held[self.key().index()];
+        let term = replica.member.as_ref().map(|member| member.term);
         let term_note = term.map(|term| vec![format!("term {term}")]);
         if held.as_crdt().is_some() {
             return Vec::new();
         }
 
-        let unconfirmed = &snapshot.focus.convergence.unconfirmed;
         let is_unconfirmed = held
             .versions()
             .iter()
-            .any(|version| unconfirmed.contains(&version.id));
+            .any(|version| snapshot.is_unconfirmed(version.id));
         let unconfirmed_note = vec!["unacknowledged".to_owned()];
         // Only their terms tell the old leader from the new one.
-        if self.has_newer_write(node) && snapshot.view.rival_primaries().contains(&node) {
+        if self.has_newer_write(node) && snapshot.rival_primaries().contains(&node) {
             return term_note.unwrap_or_default();
         }
         if let Some(note) = self.commit_note(node) {
             return note;
         }
-        if !snapshot.view.rival_primaries().is_empty() && !is_unconfirmed {
+        if !snapshot.rival_primaries().is_empty() && !is_unconfirmed {
             return term_note.unwrap_or_default();
         }
         if let Some(write) = self.missed_by_failover(node) {
             return vec![format!("lacks {}", short_version(snapshot, write))];
         }
-        let waiting = snapshot.view.replica(node).held_back.iter();
+        let waiting = replica.held_back.iter();
         let versions = waiting.filter_map(|it| snapshot.version(it.write));
         let held_back = versions.filter(|it| it.key == self.key()).count();
         match snapshot.freshness(node) {
@@ -429,7 +425,7 @@ impl KeyView {
         if !self.has_newer_write(node) {
             return None;
         }
-        let version = self.held(node).versions().last()?;
+        let version = self.held(node)?.versions().last()?;
         let value = self.labels.short(&version.value, NOTE_VALUE_WIDTH);
         let forms = [
             format!("uncommitted: {value}"),
@@ -441,19 +437,23 @@ impl KeyView {
     }
 
     fn has_one_log(&self) -> bool {
-        let settings = &self.snapshot.view.settings;
+        let settings = self.snapshot.settings();
         settings.regions().is_none() || settings.has_consensus()
     }
 
     /// Returns the badges of a card: an uncommitted write, hints, held-back writes and an
     /// idempotency key. Each has several forms, the longest first.
-    fn badges(&self, node: NodeId, styles: Styles<'_>) -> Vec<Vec<Line<'static>>> {
+    fn badges(
+        &self,
+        node: NodeId,
+        replica: &ReplicaView,
+        styles: Styles<'_>,
+    ) -> Vec<Vec<Line<'static>>> {
         let snapshot = &self.snapshot;
-        let replica = snapshot.view.replica(node);
         let mut badges = Vec::new();
         badges.extend(self.uncommitted_badge(node, styles));
         for hint in &replica.hints {
-            let target = snapshot.view.replica_name(hint.target);
+            let target = snapshot.replica_name(hint.target);
             let leads = [format!("hint for {target} "), format!("hint→{target} ")];
             if let Some(mut forms) = self.write_badge(hint.write, &leads, styles) {
                 // The replica that the hint is for matters more than its value.
@@ -474,18 +474,17 @@ impl KeyView {
     /// Returns the forms of a badge for a replica that wrongly believes another one to be down.
     pub(super) fn suspicion(&self, node: NodeId, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
         let snapshot = &self.snapshot;
-        let mut suspects = snapshot.view.replica(node).believes_down.iter();
-        let other = suspects
-            .find(|other| snapshot.view.is_up(**other) && !snapshot.waits_for_copy(**other))?;
-        let name = snapshot.view.replica_name(*other);
+        let mut suspects = snapshot.shown_replica(node)?.believes_down.iter();
+        let other =
+            suspects.find(|other| snapshot.is_up(**other) && !snapshot.waits_for_copy(**other))?;
+        let name = snapshot.replica_name(*other);
         let forms = [
             format!("thinks {name} is down"),
             format!("{name} down?"),
             "down?".to_owned(),
         ];
         let line = |form| Line::from(styles.span(form, ColourRole::Text));
-        (snapshot.view.is_up(node) && snapshot.hidden_replica() != Some(node))
-            .then(|| forms.map(line).into())
+        snapshot.is_up(node).then(|| forms.map(line).into())
     }
 
     /// Returns the forms of a badge for a replica that stores the idempotency key of the last
@@ -494,7 +493,7 @@ impl KeyView {
         let write = self.snapshot.last_operation_of(TraceSide::Writer)?;
         let attempts = write.attempts.as_ref()?;
         // Before the second attempt, only the client's policy tells whether there is a key.
-        let client = self.snapshot.view.clients.get(write.client.index())?;
+        let client = self.snapshot.clients().get(write.client.index())?;
         let retries = client.policy.on_timeout.retries();
         let has_key = match attempts.count {
             1 => retries.is_some_and(|retries| retries.has_key),
@@ -503,7 +502,7 @@ impl KeyView {
         if !has_key {
             return None;
         }
-        let held = self.held(node);
+        let held = self.held(node)?;
 
         let stored = write
             .all_accepted()

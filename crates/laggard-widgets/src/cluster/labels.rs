@@ -3,7 +3,7 @@
 
 use laggard_sim::{KeyId, data::Value};
 use laggard_support::text::{clip, compact_value};
-use laggard_view::{Snapshot, suggest_values};
+use laggard_view::{MaskedSnapshot, suggest_values};
 use serde_json::{Map, Value as Json};
 use unicode_width::UnicodeWidthStr;
 
@@ -38,15 +38,17 @@ pub(super) struct Fields {
 }
 
 impl ValueLabels {
-    pub(crate) fn of(snapshot: &Snapshot, key: KeyId) -> Self {
+    pub(crate) fn of(snapshot: &MaskedSnapshot, key: KeyId) -> Self {
         let writes = snapshot.writes(key);
         let mut values: Vec<&Value> = writes.map(|write| &write.version.value).collect();
         values.reverse();
         values.extend(snapshot.initial_version(key).map(|version| &version.value));
         values.truncate(COMPARED_WRITES);
-        for node in snapshot.node_ids() {
-            let held = snapshot.held(node, key).versions();
-            values.extend(held.iter().map(|version| &version.value));
+        for held in snapshot
+            .node_ids()
+            .filter_map(|node| snapshot.held(node, key))
+        {
+            values.extend(held.versions().iter().map(|version| &version.value));
         }
         values.retain(|value| !matches!(value, Value::Tombstone | Value::Update(_)));
         values.sort();
@@ -61,8 +63,8 @@ impl ValueLabels {
 
     /// Returns the texts that cards may have to show in block letters, including those of the values
     /// that the user or the script is likely to write next to the key in focus.
-    pub(super) fn words(&self, snapshot: &Snapshot) -> Vec<String> {
-        let upcoming = suggest_values(snapshot, snapshot.focus.key, UPCOMING_VALUES);
+    pub(super) fn words(&self, snapshot: &MaskedSnapshot) -> Vec<String> {
+        let upcoming = suggest_values(snapshot, snapshot.key(), UPCOMING_VALUES);
         let values = self.values.iter().chain(&upcoming);
         values.map(|value| self.text(value)).collect()
     }

@@ -296,7 +296,7 @@ impl<'a> Legend<'a> {
     }
 
     fn name(&self, node: NodeId) -> String {
-        clip_replica(&self.scene.snapshot.view, node, MAX_NAME_WIDTH)
+        clip_replica(self.scene.snapshot, node, MAX_NAME_WIDTH)
     }
 
     /// Adds each client's line with the name of its replica. In a column, what does not fit gets the
@@ -335,11 +335,9 @@ impl<'a> Legend<'a> {
     /// Adds the status and the last printed line of the program at the selected replica.
     fn add_printed_line(&self, entries: &mut Entries) {
         let scene = self.scene;
-        if let Some(node) = scene.selected.filter(|node| scene.replicas.contains(node))
-            && let Some(program) = &scene.snapshot.view.replica(node).program
-        {
+        if let Some(node) = scene.selected.filter(|node| scene.replicas.contains(node)) {
             let name = self.name(node);
-            let printed = program.printed.as_deref().and_then(last_line);
+            let printed = scene.snapshot.program_output(node).and_then(last_line);
             let text = match (scene.snapshot.program_status(node), printed) {
                 (Some(status), Some(printed)) => format!("{name}: {status} > {printed}"),
                 (Some(status), None) => format!("{name}: {status}"),
@@ -550,7 +548,7 @@ impl<'a> Legend<'a> {
     fn add_replicas(&self, value_groups: &ValueGroups, entries: &mut Entries) {
         let scene = self.scene;
         for &node in &scene.replicas {
-            let role = scene.snapshot.view.replica(node).role;
+            let role = scene.snapshot.replica(node).role;
             if let Some(role) = role.filter(|role| role.is_leader() && role.is_running) {
                 let role = RoleLabel::of(role).name;
                 let mark = self.span(&role[..1], ColourRole::Selected);

@@ -19,7 +19,7 @@ use laggard_explain::sentences::possessive;
 use laggard_sim::{KeyId, NodeId, protocol::LogView};
 use laggard_support::text_layout::cells;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::Snapshot;
+use laggard_view::{Maskable, MaskedSnapshot};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -34,7 +34,7 @@ use notes::{Note, Notes, Token};
 
 /// The logs of all replicas, each under its card.
 pub struct ReplicaLogs<'a> {
-    snapshot: &'a Snapshot,
+    snapshot: &'a MaskedSnapshot,
     styles: Styles<'a>,
     keys: ShownKeys,
     /// The replicas that have a card, from left to right.
@@ -52,15 +52,15 @@ struct Column {
 
 impl<'a> ReplicaLogs<'a> {
     /// Returns true if the protocol keeps a log.
-    pub(crate) fn exist(snapshot: &Snapshot) -> bool {
-        let first = snapshot.view.replicas.first();
+    pub(crate) fn exist(snapshot: &MaskedSnapshot) -> bool {
+        let first = snapshot.replicas().next();
         first.is_some_and(|replica| replica.member.is_some() || replica.sql.is_some())
     }
 
     /// Returns `None` if the protocol keeps no log. Entries of `keys` are coloured, and the others
     /// are grey.
     pub fn of(
-        snapshot: &'a Snapshot,
+        snapshot: &'a MaskedSnapshot,
         keys: impl IntoIterator<Item = KeyId>,
         styles: Styles<'a>,
     ) -> Option<Self> {
@@ -100,8 +100,7 @@ impl<'a> ReplicaLogs<'a> {
     }
 
     fn columns(&self) -> Vec<Column> {
-        let hidden = self.snapshot.hidden_replica();
-        let logs: Vec<Option<LogView>> = self
+        let logs: Vec<_> = self
             .cards
             .iter()
             .map(|card| self.snapshot.log(card.node))
@@ -115,7 +114,10 @@ impl<'a> ReplicaLogs<'a> {
 
         let has_entries = token.is_some()
             || self.is_taught()
-            || logs.iter().flatten().any(|log| self.adds_to_card(log));
+            || logs
+                .iter()
+                .flatten()
+                .any(|log| matches!(log, Maskable::Shown(log) if self.adds_to_card(log)));
         let mut columns = Vec::new();
         for (index, &Placement { node, area: card }) in self.cards.iter().enumerate() {
             let Some(log) = &logs[index] else {
@@ -125,12 +127,11 @@ impl<'a> ReplicaLogs<'a> {
                 snapshot: self.snapshot,
                 styles: self.styles,
                 node,
-                log,
             };
             let width = self.width_of(index);
             let mut rows = Vec::new();
-            if hidden != Some(node) {
-                rows = self.rows(notes, token.as_ref(), width);
+            if let Maskable::Shown(log) = log {
+                rows = self.rows(notes, log, token.as_ref(), width);
                 if !has_entries {
                     rows.remove(0);
                 }
@@ -154,7 +155,7 @@ impl<'a> ReplicaLogs<'a> {
     /// Returns true if the entries of `log` show something that its card does not.
     fn adds_to_card(&self, log: &LogView) -> bool {
         // Under a workload, the row of a server that applies its log later would blink.
-        let may_wait = self.snapshot.view.settings.sql().is_some() && self.snapshot.has_workload();
+        let may_wait = self.snapshot.settings().sql().is_some() && self.snapshot.has_workload();
         let has_other_key = log
             .entries
             .iter()
@@ -180,18 +181,24 @@ impl<'a> ReplicaLogs<'a> {
     }
 
     /// Returns the entries of a log, and below them its notes with the most important first.
-    fn rows(&self, notes: Notes<'_>, token: Option<&Token>, width: u16) -> Vec<Line<'static>> {
-        let entries = self.chips().row(notes.log, width.into());
+    fn rows(
+        &self,
+        notes: Notes<'_>,
+        log: &LogView,
+        token: Option<&Token>,
+        width: u16,
+    ) -> Vec<Line<'static>> {
+        let entries = self.chips().row(log, width.into());
         let mut rows = vec![entries.line.clone()];
         let mut below = Vec::new();
         if let Some(token) = token.filter(|token| token.node == notes.node) {
-            below.push(self.token_note(token, notes.log, &entries));
+            below.push(self.token_note(token, log, &entries));
         }
-        below.push(notes.backlog());
+        below.push(notes.backlog(log));
         below.push(notes.inbox());
         below.push(notes.obstacle());
         below.push(notes.expiring_lock());
-        below.push(notes.reported_lag());
+        below.push(notes.reported_lag(log));
         rows.extend(
             below
                 .into_iter()

@@ -8,7 +8,7 @@ use laggard_explain::sentences::short_name;
 use laggard_sim::{ClientId, LinkCut, NodeId, OperationId, SharedSort};
 use laggard_support::text::{clip, join, pluralize};
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Highlight, OperationPart, Place, Snapshot, VerdictKind};
+use laggard_view::{Highlight, MaskedSnapshot, OperationPart, Place, VerdictKind};
 use ratatui::text::{Line, Span};
 
 use super::{
@@ -36,8 +36,8 @@ pub struct OverflowRow<'a> {
 
 impl<'a> OverflowRow<'a> {
     /// Creates the row for `items`, which are in the order of the snapshot's highlights.
-    pub fn new(snapshot: &'a Snapshot, items: &[Highlight], styles: Styles<'a>) -> Self {
-        let outage = |node| OutageLabel::of_replica(snapshot.view.replica(node));
+    pub fn new(snapshot: &'a MaskedSnapshot, items: &[Highlight], styles: Styles<'a>) -> Self {
+        let outage = |node| OutageLabel::of_replica(snapshot.replica(node));
         let belong_together = |one: Highlight, other: Highlight| match (one, other) {
             (Highlight::Outage(one), Highlight::Outage(other)) => outage(one) == outage(other),
             (Highlight::Cut(_), Highlight::Cut(_)) => true,
@@ -188,7 +188,7 @@ impl<'a> OverflowRow<'a> {
                 return None;
             };
             let [first, second] = [one, other].map(|node| snapshot.replicas_label(&[node]));
-            Some(match snapshot.view.link_cut(one, other) {
+            Some(match snapshot.link_cut(one, other) {
                 LinkCut::Outgoing => format!("{first}→{second}"),
                 LinkCut::Incoming => format!("{second}→{first}"),
                 LinkCut::Both | LinkCut::Whole => format!("{first}↔{second}"),
@@ -204,7 +204,7 @@ impl<'a> OverflowRow<'a> {
             Highlight::Outage(node) => Some(snapshot.replicas_label(&[node])),
             _ => None,
         };
-        let outage = OutageLabel::of_replica(snapshot.view.replica(first));
+        let outage = OutageLabel::of_replica(snapshot.replica(first));
         let count = pluralize(group.len() as u64, "replica");
         let names = group.iter().filter_map(name).collect();
         self.named_or_counted(names, &count, outage.map_or("", |it| it.large))
@@ -226,7 +226,7 @@ impl<'a> OverflowRow<'a> {
     fn client_forms(&self, client: ClientId) -> Forms {
         let snapshot = self.words.snapshot;
         let name = clip(&snapshot.client_name(client), MAX_SUBJECT_WIDTH, "…");
-        let view = &snapshot.view.clients[client.index()];
+        let view = &snapshot.clients()[client.index()];
         let Some(note) = ClientNote::of(client, view, snapshot) else {
             return Forms::default();
         };

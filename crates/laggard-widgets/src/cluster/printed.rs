@@ -3,7 +3,7 @@
 
 use laggard_support::text::{clip, join};
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -22,16 +22,14 @@ const MIN_PRINTED_WIDTH: usize = 6;
 
 /// Draws the strip of each card. Returns the places that remain for the cards.
 pub(super) fn draw_printed_lines(
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
     placements: &[Placement],
     styles: Styles<'_>,
     buffer: &mut Buffer,
 ) -> Vec<Placement> {
     let mut cards = placements.to_vec();
     for card in &mut cards {
-        if let Some(program) = &snapshot.view.replica(card.node).program
-            && card.area.height >= MIN_CARD_HEIGHT
-        {
+        if snapshot.runs_program() && card.area.height >= MIN_CARD_HEIGHT {
             let status = snapshot.program_status(card.node).map(|status| {
                 // A status that only one replica has, such as that of a leader, stands out.
                 let is_shared = snapshot.node_ids().any(|other| {
@@ -46,7 +44,7 @@ pub(super) fn draw_printed_lines(
             });
             let strip;
             [card.area, strip] = split_top(card.area, card.area.height - 1);
-            let printed = program.printed.as_deref().and_then(last_line);
+            let printed = snapshot.program_output(card.node).and_then(last_line);
             draw_strip(status, printed, strip, styles, buffer);
         }
     }

@@ -9,7 +9,7 @@ use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     NodeId, OperationOutcome, SharedSort, action::Membership, protocol::leaderless::policy::Quorum,
 };
-use laggard_view::{OutdatedReply, Snapshot};
+use laggard_view::{MaskedSnapshot, OutdatedReply};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
@@ -34,7 +34,7 @@ impl<'a> Quorums<'a> {
     /// the read needs several replicas.
     pub(super) fn of(scene: &Scene<'a>) -> Self {
         let snapshot = scene.snapshot;
-        let protocol = &snapshot.view.settings.protocol;
+        let protocol = &snapshot.settings().protocol;
         let has_quorums = protocol.has_no_leader() || protocol.has_primary();
         if !has_quorums || scene.has_cache() || scene.highlights.has_loss {
             return Self::default();
@@ -102,7 +102,7 @@ impl<'a> Quorums<'a> {
         let Some(read) = self.read else {
             return CardLabels::new();
         };
-        let settings = &snapshot.view.settings;
+        let settings = snapshot.settings();
         let has_one_version =
             !settings.is_crdt(read.key) && !settings.conflict_resolution(read.key).keeps_siblings();
         let label = |reply: OutdatedReply| {
@@ -135,7 +135,7 @@ impl<'a> Quorums<'a> {
             .collect()
     }
 
-    pub(super) fn have_no_overlap(&self, snapshot: &Snapshot) -> bool {
+    pub(super) fn have_no_overlap(&self, snapshot: &MaskedSnapshot) -> bool {
         let both = self.write.zip(self.read);
         both.is_some_and(|(write, read)| snapshot.have_no_overlap(write, read))
     }
@@ -213,11 +213,11 @@ impl<'a> Quorums<'a> {
 fn stand_ins(scene: &Scene<'_>, write: &RunOperation) -> Option<String> {
     let snapshot = scene.snapshot;
     let is_stand_in = |node: &&NodeId| {
-        let replica = snapshot.view.replica(**node);
+        let replica = snapshot.replica(**node);
         !scene.focus().takes_writes(**node) && replica.membership == Membership::Member
     };
     let nodes: Vec<NodeId> = write.answered.iter().filter(is_stand_in).copied().collect();
-    let is_sloppy = snapshot.view.settings.leaderless()?.quorum == Quorum::Sloppy;
+    let is_sloppy = snapshot.settings().leaderless()?.quorum == Quorum::Sloppy;
     (is_sloppy && !nodes.is_empty()).then(|| snapshot.replicas_label(&nodes))
 }
 

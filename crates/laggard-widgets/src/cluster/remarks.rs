@@ -62,7 +62,7 @@ fn unseen_sides(scene: &Scene<'_>, cards: &[Placement]) -> Vec<Statement> {
     };
     let unseen = scene.replicas.iter().filter(is_unseen);
     let names: Vec<&str> = unseen
-        .map(|node| scene.snapshot.view.replica_name(*node))
+        .map(|node| scene.snapshot.replica_name(*node))
         .collect();
     if names.is_empty() {
         return Vec::new();
@@ -100,6 +100,6 @@ fn changed_links<'a>(scene: &Scene<'_>, listed: impl Iterator<Item = &'a Link>) 
 }
 
 fn link_text(scene: &Scene<'_>, link: &Link) -> String {
-    let [one, other] = link.ends.map(|node| scene.snapshot.view.replica_name(node));
+    let [one, other] = link.ends.map(|node| scene.snapshot.replica_name(node));
     format!("{one} ↔ {other} {}", link.latency)
 }

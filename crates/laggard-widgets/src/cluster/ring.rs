@@ -187,7 +187,7 @@ impl<'a> KeyRing<'a> {
         let all = (0..self.ring.keys.len()).map(KeyId::at);
         let (moving, staying): (Vec<KeyId>, Vec<KeyId>) = all.partition(|key| self.is_moving(*key));
         let rows = usize::from(area.height.saturating_sub(1)).max(1);
-        let keys = choose_keys(&moving, &staying, self.scene.snapshot.focus.key, rows);
+        let keys = choose_keys(&moving, &staying, self.scene.snapshot.key(), rows);
         for (y, key) in (area.y + 1..area.bottom()).zip(&keys) {
             self.draw_key(&mut canvas, *key, y);
         }
@@ -201,9 +201,13 @@ impl<'a> KeyRing<'a> {
 
     /// Returns true if a replica of this ring is about to own `key`.
     fn is_moving(&self, key: KeyId) -> bool {
-        let view = &self.scene.snapshot.view;
-        let mut replicas = self.ring.tokens.iter().map(|(_, node)| view.replica(*node));
-        view.transfer.is_some()
+        let snapshot = self.scene.snapshot;
+        let mut replicas = self
+            .ring
+            .tokens
+            .iter()
+            .map(|(_, node)| snapshot.replica(*node));
+        snapshot.transfer().is_some()
             && replicas.any(|replica| replica.will_own[key.index()] && !replica.owns[key.index()])
     }
 
@@ -263,12 +267,12 @@ impl<'a> KeyRing<'a> {
     /// Returns the name of a token's replica, at least as wide as the token's number. A blank comes
     /// before it, or `×` if the replica is not up.
     fn stop_label(&self, index: usize) -> String {
-        let view = &self.scene.snapshot.view;
+        let snapshot = self.scene.snapshot;
         let (_, node) = self.ring.tokens[index];
-        let name = clip_replica(view, node, MAX_NAME_WIDTH);
+        let name = clip_replica(snapshot, node, MAX_NAME_WIDTH);
         let padding = self.number(index).len().saturating_sub(name.width());
         let blanks = padding + usize::from(self.spacing == Spacing::Wide);
-        let sign = if view.is_up(node) { ' ' } else { '×' };
+        let sign = if snapshot.is_up(node) { ' ' } else { '×' };
         format!("{sign}{name}{:blanks$}", "")
     }
 
@@ -335,7 +339,7 @@ impl<'a> KeyRing<'a> {
                 continue;
             }
             let area = Rect { y, ..*stop };
-            if !scene.snapshot.view.is_up(node) {
+            if !scene.snapshot.is_up(node) {
                 scene.report_items([Highlight::Outage(node)], self.stop_label(index), area);
             }
             places.push(Placement { node, area });
@@ -362,12 +366,12 @@ impl<'a> KeyRing<'a> {
     fn draw_key(&self, canvas: &mut Canvas<'_>, key: KeyId, y: u16) {
         let snapshot = self.scene.snapshot;
         let styles = self.scene.styles;
-        let (role, line_role) = if key == snapshot.focus.key {
+        let (role, line_role) = if key == snapshot.key() {
             (ColourRole::Title, ColourRole::Text)
         } else {
             (ColourRole::Dim, ColourRole::Border)
         };
-        let name = clip(snapshot.view.key_name(key), MAX_KEY_WIDTH, "…");
+        let name = clip(snapshot.key_name(key), MAX_KEY_WIDTH, "…");
         canvas.put(canvas.area.x, y, styles.span(name, role));
 
         let position = self.ring.keys[key.index()];
@@ -390,7 +394,7 @@ impl<'a> KeyRing<'a> {
                 skipped.push((middle(self.stops[index]), "·"));
                 continue;
             }
-            let replica = snapshot.view.replica(node);
+            let replica = snapshot.replica(node);
             let sign = match (replica.owns[key.index()], replica.will_own[key.index()]) {
                 (true, _) => "●",
                 (false, true) => "○",
@@ -422,9 +426,9 @@ impl<'a> KeyRing<'a> {
     fn note_forms(&self, key: KeyId, holders: &[NodeId], role: ColourRole) -> Vec<Line<'static>> {
         let snapshot = self.scene.snapshot;
         let line = |text: String, role| Line::from(self.scene.styles.span(text, role));
-        let name = |node: &NodeId| snapshot.view.replica_name(*node);
-        let owns = |node: &&NodeId| snapshot.view.replica(**node).owns[key.index()];
-        let will_own = |node: &&NodeId| snapshot.view.replica(**node).will_own[key.index()];
+        let name = |node: &NodeId| snapshot.replica_name(*node);
+        let owns = |node: &&NodeId| snapshot.replica(**node).owns[key.index()];
+        let will_own = |node: &&NodeId| snapshot.replica(**node).will_own[key.index()];
         let old_owner = holders.iter().find(|node| !will_own(node));
         let new_owner = holders.iter().find(|node| !owns(node));
         if let Some(new_owner) = new_owner {
@@ -434,7 +438,7 @@ impl<'a> KeyRing<'a> {
                 .map(|text| line(text.trim().to_owned(), ColourRole::Title))
                 .into();
         }
-        let transfer = snapshot.view.transfer.as_ref();
+        let transfer = snapshot.transfer();
         let is_ring_changing =
             transfer.is_some_and(|transfer| transfer.kind != TransferKind::Replacement);
         if is_ring_changing && old_owner.is_none() {
@@ -454,7 +458,6 @@ impl<'a> KeyRing<'a> {
 /// are changing, or else that of the selected replica, or else the first.
 fn shown_ring<'a>(scene: &Scene<'a>) -> Option<&'a RingView> {
     let snapshot = scene.snapshot;
-    let view = &snapshot.view;
     // A player who adds replicas must see where the key falls.
     let mut rules = snapshot
         .scenario
@@ -462,7 +465,7 @@ fn shown_ring<'a>(scene: &Scene<'a>) -> Option<&'a RingView> {
         .iter()
         .flat_map(|level| &level.rules);
     if rules.any(|rule| rule.kind == MoveKind::AddEmpty) {
-        return view.rings.first();
+        return snapshot.rings().first();
     }
     // A script about a single key is not about its place on the ring, and needs the rows.
     let is_prompt =
@@ -470,16 +473,16 @@ fn shown_ring<'a>(scene: &Scene<'a>) -> Option<&'a RingView> {
     let is_narrated =
         snapshot.scenario.level.is_some() || snapshot.scenario.script.iter().any(is_prompt);
     let has_map = snapshot.scenario.token_map.is_some();
-    if view.keys.len() < 2 && is_narrated && !has_map {
+    if snapshot.keys().len() < 2 && is_narrated && !has_map {
         return None;
     }
 
-    let changing = view.transfer.as_ref().map(|transfer| transfer.node);
+    let changing = snapshot.transfer().map(|transfer| transfer.node);
     let preferred = changing.or(scene.selected);
     let has_preferred =
         |ring: &&RingView| ring.tokens.iter().any(|(_, node)| Some(*node) == preferred);
-    let mut rings = view
-        .rings
+    let mut rings = snapshot
+        .rings()
         .iter()
         .filter(|ring| has_map || divides_keys(ring, scene));
     rings.clone().find(has_preferred).or_else(|| rings.next())
@@ -490,7 +493,7 @@ fn divides_keys(ring: &RingView, scene: &Scene<'_>) -> bool {
     let mut replicas = ring
         .tokens
         .iter()
-        .map(|(_, node)| scene.snapshot.view.replica(*node));
+        .map(|(_, node)| scene.snapshot.replica(*node));
     replicas.any(|replica| replica.owns.contains(&false) || replica.will_own.contains(&false))
 }
 
@@ -512,7 +515,7 @@ fn choose_keys(moving: &[KeyId], staying: &[KeyId], focus: KeyId, rows: usize) -
 
 /// Returns the columns for the names of the keys.
 fn key_width(scene: &Scene<'_>) -> usize {
-    let widths = scene.snapshot.view.keys.iter().map(|key| key.width());
+    let widths = scene.snapshot.keys().iter().map(|key| key.width());
     widths.max().unwrap_or(0).min(MAX_KEY_WIDTH)
 }
 

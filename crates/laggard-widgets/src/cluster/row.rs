@@ -284,7 +284,7 @@ impl<'a> CardRow<'a> {
         }
         let mut below = budget.take_up_to(LOW_HEIGHT_BELOW * row_if(has_wires));
         heights.cards += budget.take_up_to(4 - heights.cards);
-        let mut clients = scene.snapshot.view.active_clients();
+        let mut clients = scene.snapshot.active_clients();
         if clients.any(|(_, client)| is_balanced(client)) {
             heights.balancer = budget.take(client_rows);
         }
@@ -294,7 +294,7 @@ impl<'a> CardRow<'a> {
         heights.ring += budget.take(row_if(heights.ring > 0 && !has_numbers));
         // The row of the stems matters for the quorum of a write, but less than block letters do if
         // the balancer or the reports of SQL servers take a row.
-        let is_sql = scene.snapshot.view.replicas[0].sql.is_some();
+        let is_sql = scene.snapshot.replica(NodeId(0)).sql.is_some();
         let prefers_stems = !is_sql && heights.balancer == 0;
         if prefers_stems && heights.stems == 0 {
             heights.stems = budget.take(client_rows);
@@ -313,7 +313,7 @@ impl<'a> CardRow<'a> {
         heights.ring_gap = budget.take(row_if(heights.ring > 0));
 
         // The last row of a program's card has its printed line.
-        let usual = self.card_height() + row_if(scene.snapshot.view.runs_program());
+        let usual = self.card_height() + row_if(scene.snapshot.runs_program());
         heights.cards += budget.take_up_to(usual - heights.cards);
         // If a single row is missing, the wires do without it, so that the cards keep their letters.
         // The sums of a counter and the reports of standbys need it more.
@@ -516,7 +516,7 @@ impl<'a> CardRow<'a> {
         if self.columns.iter().any(|column| column.node == node) {
             return None;
         }
-        let name = self.scene.snapshot.view.replica_name(node);
+        let name = self.scene.snapshot.replica_name(node);
         let mut banner = verdict.banner.standing_alone();
         banner
             .forms
@@ -675,7 +675,7 @@ impl<'a> CardRow<'a> {
                 let corners = [(centre, row.y), (x, row.y), (x, row.y + 1)].map(Position::from);
                 canvas.path(&corners, styles.style(ColourRole::Text));
             }
-            let name = self.scene.snapshot.view.replica_name(last.node);
+            let name = self.scene.snapshot.replica_name(last.node);
             // The label hides the line to a card right below it.
             let reach = cells(text.width() + name.width()) / 2;
             let is_below = anchor.is_some_and(|x| x.abs_diff(centre) <= reach);

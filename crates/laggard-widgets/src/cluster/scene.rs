@@ -13,10 +13,7 @@ use laggard_sim::{
 };
 use laggard_support::text_layout::cells;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{
-    Highlight, Highlights, Place, Snapshot,
-    sides::{Sides, in_usual_order, ring_places},
-};
+use laggard_view::{Highlight, Highlights, MaskedSnapshot, Place, sides::Sides};
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
 use super::{
@@ -66,7 +63,7 @@ pub(super) struct SceneOptions {
 }
 
 pub(super) struct Scene<'a> {
-    pub(super) snapshot: &'a Snapshot,
+    pub(super) snapshot: &'a MaskedSnapshot,
     pub(super) styles: Styles<'a>,
     pub(super) selected: Option<NodeId>,
     /// The ends of the link that the user is changing.
@@ -98,7 +95,11 @@ pub(super) struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
-    pub(super) fn new(snapshot: &'a Snapshot, styles: Styles<'a>, options: SceneOptions) -> Self {
+    pub(super) fn new(
+        snapshot: &'a MaskedSnapshot,
+        styles: Styles<'a>,
+        options: SceneOptions,
+    ) -> Self {
         let keys = if options.keys.is_empty() {
             snapshot.shown_keys()
         } else {
@@ -113,9 +114,9 @@ impl<'a> Scene<'a> {
             slide: options.slide,
             is_low: options.is_low,
             reserved_rows: options.reserved_rows,
-            wall_sides: Sides::of(&snapshot.view),
+            wall_sides: snapshot.wall_sides(),
             replicas,
-            ring_places: ring_places(&snapshot.view),
+            ring_places: snapshot.ring_places(),
             views: key_views(snapshot, &keys),
             acting: options.acting,
             drawn_keys: RefCell::default(),
@@ -137,7 +138,7 @@ impl<'a> Scene<'a> {
         }
         scene.chips = chips(snapshot, options.note.as_ref());
         keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
-        thin_out_if_overcrowded(&mut scene.chips, snapshot.view.position.time);
+        thin_out_if_overcrowded(&mut scene.chips, snapshot.position().time);
         scene.fork = Fork::of(&scene.focus().snapshot, styles);
         scene
     }
@@ -149,7 +150,7 @@ impl<'a> Scene<'a> {
 
     /// Returns the view of the key that the user has chosen, or else of the first one.
     pub(super) fn focus(&self) -> &KeyView {
-        let focus = self.view_of(self.snapshot.focus.key);
+        let focus = self.view_of(self.snapshot.key());
         focus.unwrap_or(&self.views[0])
     }
 
@@ -179,7 +180,7 @@ impl<'a> Scene<'a> {
     /// Groups `nodes` by their side of the partition, and puts each side in the usual order. Empty sides
     /// are left out.
     pub(super) fn sides(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
-        let mut order = in_usual_order(&self.snapshot.view, nodes);
+        let mut order = self.snapshot.in_usual_order(nodes);
         self.wall_sides.sort(&mut order);
         let sides = order.chunk_by(|one, other| !self.has_wall_between(*one, *other));
         sides.map(<[_]>::to_vec).collect()
@@ -262,17 +263,12 @@ impl<'a> Scene<'a> {
     }
 
     pub(super) fn has_zones(&self) -> bool {
-        let zones = &self.snapshot.view.zones;
+        let zones = self.snapshot.zones();
         zones.iter().any(|zone| *zone != zones[0])
     }
 
     pub(super) fn zone_name(&self, node: NodeId) -> &str {
-        self.snapshot
-            .view
-            .replica(node)
-            .zone
-            .as_deref()
-            .unwrap_or("no zone")
+        self.snapshot.replica(node).zone.unwrap_or("no zone")
     }
 
     /// Returns the forms of a wall's label, the longest first.
@@ -295,7 +291,7 @@ impl<'a> Scene<'a> {
     pub(super) fn arrival_forms(&self, chip: &Chip, arrow: &str) -> Vec<Line<'static>> {
         let styles = self.styles;
         let label = chip.label(&self.views);
-        let sender = self.snapshot.view.replica_name(chip.message.from);
+        let sender = self.snapshot.replica_name(chip.message.from);
         let suffix = match &chip.note {
             Some(note) => styles.span(format!(" {note}"), ColourRole::Trouble),
             None => styles.span(format!(" from {sender}"), ColourRole::Dim),
@@ -316,7 +312,7 @@ impl<'a> Scene<'a> {
 
     /// Returns the keys that have room in cards of this height.
     pub(super) fn key_rows(&self, height: u16) -> KeyRows<'_> {
-        let focus = self.snapshot.focus.key;
+        let focus = self.snapshot.key();
         let marked = self.selected.is_some().then_some(focus);
         KeyRows::new(&self.views, focus, marked, height, self.styles)
     }
@@ -338,7 +334,7 @@ impl<'a> Scene<'a> {
         let height = areas.iter().map(|area| area.height).min();
         let rows = self.key_rows(height.unwrap_or(0));
         // A quorum belongs to the chosen key, a role to the whole card, and an event to its own key.
-        let labelled = if self.snapshot.view.settings.protocol.has_no_leader() {
+        let labelled = if self.snapshot.settings().protocol.has_no_leader() {
             self.focus()
         } else {
             &rows.views[0]
@@ -424,15 +420,15 @@ impl<'a> Scene<'a> {
 
     /// Returns true if the names have the digit that selects them. Either all have one, or none.
     pub(super) fn shows_digits(&self) -> bool {
-        self.selected.is_some() && self.snapshot.view.replicas.len() <= 9
+        self.selected.is_some() && self.snapshot.replicas().len() <= 9
     }
 
     fn name(&self, node: NodeId, width: u16) -> Line<'static> {
-        let replicas = self.snapshot.view.replicas.iter();
-        let others: Vec<&str> = replicas.map(|replica| &*replica.name).collect();
+        let replicas = self.snapshot.replicas();
+        let others: Vec<&str> = replicas.map(|replica| replica.name).collect();
         let name = CardName {
             others: &others,
-            name: self.snapshot.view.replica_name(node),
+            name: self.snapshot.replica_name(node),
             digit: self.shows_digits().then(|| node.index() + 1),
             is_selected: self.selected == Some(node),
         };
@@ -441,9 +437,9 @@ impl<'a> Scene<'a> {
 
     /// Returns the forms of the word for a replica's fault, the longest first.
     fn fault(&self, node: NodeId) -> Vec<Line<'static>> {
-        let replica = self.snapshot.view.replica(node);
+        let replica = self.snapshot.replica(node);
         // The database of a new SQL server starts only when it has its copy. That is no fault.
-        let is_starting = self.snapshot.view.is_up(node) && self.snapshot.waits_for_copy(node);
+        let is_starting = self.snapshot.is_up(node) && self.snapshot.waits_for_copy(node);
         if is_starting {
             return Vec::new();
         }
@@ -454,7 +450,7 @@ impl<'a> Scene<'a> {
 
     /// Returns the forms of the error of a replica's clock, the longest first.
     pub(super) fn skew(&self, node: NodeId) -> Vec<Line<'static>> {
-        let skew = self.snapshot.view.replica(node).skew;
+        let skew = self.snapshot.replica(node).skew;
         let sign = match skew.signum() {
             0 => return Vec::new(),
             1 => '+',
@@ -482,8 +478,8 @@ impl<'a> Scene<'a> {
 
     /// Returns the word for a running replica that takes the writes, ends a chain or is an index.
     fn leading_role(&self, node: NodeId) -> Option<String> {
-        let role = self.snapshot.view.replica(node).role?;
-        let settings = &self.snapshot.view.settings;
+        let role = self.snapshot.replica(node).role?;
+        let settings = self.snapshot.settings();
         // If every replica is a region that takes writes, none leads another.
         if settings.regions().is_some_and(|regions| {
             regions.one_log.is_none()
@@ -520,7 +516,7 @@ impl<'a> Scene<'a> {
                     .into(),
             ];
         }
-        match self.snapshot.view.replica(node).role {
+        match self.snapshot.replica(node).role {
             Some(role) if matches!(role.kind, RoleKind::Replica | RoleKind::Standby) => {
                 return Vec::new();
             }
@@ -528,7 +524,9 @@ impl<'a> Scene<'a> {
             None => {}
         }
 
-        let held = self.focus().held(node);
+        let Some(held) = self.focus().held(node) else {
+            return Vec::new();
+        };
         let hidden = held
             .hidden_versions()
             .iter()
@@ -543,20 +541,20 @@ impl<'a> Scene<'a> {
 
 /// Returns a view of each key. If only the owners have cards, and those of all keys would be too many
 /// for a row, the chosen key is shown alone.
-fn key_views(snapshot: &Snapshot, keys: &[KeyId]) -> Vec<KeyView> {
+fn key_views(snapshot: &MaskedSnapshot, keys: &[KeyId]) -> Vec<KeyView> {
     let view = |key: &KeyId| KeyView::new(snapshot, *key, keys.len() > 1);
     let mut views: Vec<KeyView> = keys.iter().map(view).collect();
     let owners = snapshot
         .node_ids()
         .filter(|node| views.iter().any(|view| view.takes_writes(*node)));
     if owners.count() > MAX_OWNER_CARDS && !is_grid(snapshot) {
-        views = vec![KeyView::new(snapshot, snapshot.focus.key, false)];
+        views = vec![KeyView::new(snapshot, snapshot.key(), false)];
     }
     views
 }
 
 /// Returns true if the key in focus has more owners than a row has cards.
-pub(super) fn is_grid(snapshot: &Snapshot) -> bool {
+pub(super) fn is_grid(snapshot: &MaskedSnapshot) -> bool {
     let owners = snapshot.node_ids().filter(|node| snapshot.is_owner(*node));
     owners.count() > MAX_OWNER_CARDS
 }

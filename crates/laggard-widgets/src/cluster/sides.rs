@@ -21,7 +21,7 @@ impl SideLetters {
         let mut groups = scene.sides(&scene.replicas);
         groups.shared_sort_by_key(|side| Reverse(side.len()));
 
-        let mut index_of = vec![0; scene.snapshot.view.replicas.len()];
+        let mut index_of = vec![0; scene.snapshot.replicas().len()];
         for (index, side) in groups.iter().enumerate() {
             for node in side {
                 index_of[node.index()] = index;

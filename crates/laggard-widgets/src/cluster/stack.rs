@@ -224,7 +224,7 @@ impl<'a> CardStack<'a> {
             canvas.path(&corners, styles.style(ColourRole::Border));
             let covered = 1 + chip.covered(
                 start.abs_diff(end).saturating_sub(2),
-                self.scene.snapshot.view.position.time,
+                self.scene.snapshot.position().time,
             );
             let y = if end > start {
                 start + covered

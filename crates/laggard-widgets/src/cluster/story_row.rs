@@ -20,7 +20,8 @@ use laggard_sim::{
 };
 use laggard_term::theme::{ColourRole, Styles};
 use laggard_view::{
-    Highlight, OperationPart, RepairMechanism, Snapshot, Story, StoryEntry, Topic, VerdictKind,
+    Highlight, MaskedSnapshot, OperationPart, RepairMechanism, Story, StoryEntry, Topic,
+    VerdictKind,
 };
 use ratatui::text::Line;
 
@@ -44,8 +45,8 @@ pub struct StoryRow<'a> {
 
 impl<'a> StoryRow<'a> {
     /// Returns `None` while the picture, which has `drawn` so much, still shows the whole
-    /// [story](Snapshot::story).
-    pub fn new(snapshot: &'a Snapshot, drawn: &'a Drawn, styles: Styles<'a>) -> Option<Self> {
+    /// [story](MaskedSnapshot::story).
+    pub fn new(snapshot: &'a MaskedSnapshot, drawn: &'a Drawn, styles: Styles<'a>) -> Option<Self> {
         let story = snapshot.story()?;
         let present = &snapshot.highlights().present;
         let has_past = story.entries.iter().any(|entry| match entry {
@@ -174,7 +175,7 @@ impl<'a> StoryRow<'a> {
                 clause
             }
             StoryEntry::CaughtUp(nodes, mechanism) => {
-                let is_all = nodes.len() == snapshot.view.replicas.len();
+                let is_all = nodes.len() == snapshot.replicas().len();
                 let subject = if is_all {
                     Some("all".into())
                 } else {

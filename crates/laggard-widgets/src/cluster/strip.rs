@@ -51,7 +51,7 @@ impl Widget for Strip<'_> {
         for (index, place) in places.iter().enumerate() {
             let is_covered = places[index + 1..].iter().any(|it| it.area == place.area);
             let (text, style) = replica_cell(scene, place.node, place.area.width);
-            if !is_covered && !scene.snapshot.view.is_up(place.node) {
+            if !is_covered && !scene.snapshot.is_up(place.node) {
                 scene.report_items([Highlight::Outage(place.node)], &text, place.area);
             }
             let cell = place.area.intersection(area);
@@ -92,13 +92,13 @@ impl Widget for Strip<'_> {
 pub(super) fn replica_cell(scene: &Scene<'_>, node: NodeId, width: u16) -> (String, Style) {
     let styles = scene.styles;
     let width = usize::from(width);
-    let name = |room| clip_replica(&scene.snapshot.view, node, room);
+    let name = |room| clip_replica(scene.snapshot, node, room);
     let label = |lead: &str| match width {
         0..=2 if lead.is_empty() => "·".to_owned(),
         0..=2 => lead.to_owned(),
         _ => format!("{lead}{}", name(width - lead.chars().count())),
     };
-    if !scene.snapshot.view.is_up(node) {
+    if !scene.snapshot.is_up(node) {
         return (label("×"), styles.style(ColourRole::Trouble));
     }
     let text = label(if scene.selected == Some(node) {

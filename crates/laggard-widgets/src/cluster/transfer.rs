@@ -24,12 +24,12 @@ pub(super) struct Transfer<'a> {
 impl<'a> Transfer<'a> {
     /// Returns the change that is under way.
     pub(super) fn of(scene: &'a Scene<'a>) -> Option<Self> {
-        let view = scene.snapshot.view.transfer.as_ref()?;
+        let view = scene.snapshot.transfer()?;
         Some(Self { scene, view })
     }
 
     fn has_begun(self) -> bool {
-        self.view.copy_begins <= self.scene.snapshot.view.position.time
+        self.view.copy_begins <= self.scene.snapshot.position().time
     }
 
     /// Returns the distinct replicas at one end of the streams.
@@ -48,7 +48,7 @@ impl<'a> Transfer<'a> {
         let total: u64 = streams.clone().map(|stream| u64::from(stream.total)).sum();
         let copied: u64 = streams.map(|stream| u64::from(stream.copied)).sum();
         if !self.has_begun() {
-            let now = self.scene.snapshot.view.position.time;
+            let now = self.scene.snapshot.position().time;
             let time = short_duration(self.view.copy_begins.since(now));
             let time = styles.span(time, ColourRole::Text);
             return vec![
@@ -74,18 +74,14 @@ impl<'a> Transfer<'a> {
     /// Returns the forms of the line that says who copies to whom, and how far the copy has come.
     pub(super) fn forms(self) -> Vec<Line<'static>> {
         let snapshot = self.scene.snapshot;
-        let names = |nodes: Vec<NodeId>| {
-            join(
-                nodes.iter().map(|node| snapshot.view.replica_name(*node)),
-                ", ",
-            )
-        };
+        let names =
+            |nodes: Vec<NodeId>| join(nodes.iter().map(|node| snapshot.replica_name(*node)), ", ");
         let mut forms = Vec::new();
         if self.view.streams.is_empty() {
-            let replica = snapshot.view.replica(self.view.node);
+            let replica = snapshot.replica(self.view.node);
             let text = format!("{} is {}", replica.name, replica.membership.name());
             let dim = |text| Line::from(self.scene.styles.span(text, ColourRole::Dim));
-            if snapshot.view.settings.protocol.has_no_leader() {
+            if snapshot.settings().protocol.has_no_leader() {
                 forms.push(dim(format!("{text}, and no key is copied")));
             }
             forms.push(dim(text));

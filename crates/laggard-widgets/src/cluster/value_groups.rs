@@ -58,40 +58,35 @@ impl ValueGroups {
     pub(super) fn of(scene: &Scene<'_>) -> Self {
         let view = scene.focus();
         let snapshot = &view.snapshot;
-        let hidden = snapshot.hidden_replica();
+
         let mut members: BTreeMap<Content, Vec<NodeId>> = BTreeMap::new();
         for &node in &scene.replicas {
-            let held = view.shown(node);
-            let content = if hidden == Some(node) {
-                Content::Hidden
-            } else if !held.is_empty() {
-                Content::Versions {
+            let content = match view.shown(node) {
+                None => Content::Hidden,
+                Some(held) if !held.is_empty() => Content::Versions {
                     newest: held.newest(),
                     digest: held.digest(),
-                }
-            } else if snapshot.is_owner(node) {
-                Content::Empty
-            } else {
-                Content::NoCopy
+                },
+                Some(_) if snapshot.is_owner(node) => Content::Empty,
+                Some(_) => Content::NoCopy,
             };
             members.entry(content).or_default().push(node);
         }
 
         let mut value_groups = Self {
             groups: Vec::new(),
-            group_of: vec![0; snapshot.view.replicas.len()],
-            statuses: snapshot.view.replicas.iter().map(|it| it.status).collect(),
+            group_of: vec![0; snapshot.replicas().len()],
+            statuses: snapshot.replicas().map(|it| it.status).collect(),
         };
         for (content, nodes) in members {
             for node in &nodes {
                 value_groups.group_of[node.index()] = value_groups.groups.len();
             }
             let count = nodes.len();
-            value_groups.groups.push(match content {
-                Content::Empty => ValueGroup::grey("nothing", "○", count),
-                Content::Hidden => ValueGroup::grey("?", "?", count),
-                Content::NoCopy => ValueGroup::grey("no copy", "·", count),
-                Content::Versions { .. } => ValueGroup::holding(&view.shown(nodes[0]), count, view),
+            value_groups.groups.push(match view.shown(nodes[0]) {
+                None => ValueGroup::grey("?", "?", count),
+                Some(_) if content == Content::NoCopy => ValueGroup::grey("no copy", "·", count),
+                Some(held) => ValueGroup::holding(&held, count, view),
             });
         }
         value_groups

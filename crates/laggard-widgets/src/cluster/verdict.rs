@@ -4,7 +4,7 @@ use laggard_explain::sentences::{guarantee_text, possessive};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{ClientId, KeyId, NodeId, OperationOutcome, WriteId};
 use laggard_view::{
-    Alarm, Announcement, IncidentKind, MitigationKind, Place, Snapshot, Topic, VerdictKind,
+    Alarm, Announcement, IncidentKind, MaskedSnapshot, MitigationKind, Place, Topic, VerdictKind,
 };
 
 use super::{
@@ -26,7 +26,7 @@ pub(super) struct CardVerdict<'a> {
 
 impl<'a> CardVerdict<'a> {
     /// Returns `None` for an announcement that has no card.
-    pub(super) fn of(announcement: &'a Announcement, snapshot: &Snapshot) -> Option<Self> {
+    pub(super) fn of(announcement: &'a Announcement, snapshot: &MaskedSnapshot) -> Option<Self> {
         Some(Self {
             key: announcement.key,
             place: announcement.place?,
@@ -41,7 +41,7 @@ impl<'a> CardVerdict<'a> {
 
     /// Returns the label that stands for the verdict on its card, if the large word is drawn elsewhere:
     /// `Ann's read STALE`. The word stands alone only if it cannot be taken to be about the card's value.
-    pub(super) fn full_label(&self, snapshot: &Snapshot) -> Option<(NodeId, Banner)> {
+    pub(super) fn full_label(&self, snapshot: &MaskedSnapshot) -> Option<(NodeId, Banner)> {
         let Place::Replica(node) = self.place else {
             return None;
         };
@@ -61,7 +61,7 @@ impl<'a> CardVerdict<'a> {
     }
 }
 
-pub(super) fn banner_of(announcement: &Announcement, snapshot: &Snapshot) -> Banner {
+pub(super) fn banner_of(announcement: &Announcement, snapshot: &MaskedSnapshot) -> Banner {
     let banner = match &announcement.topic {
         Topic::Verdict(op, kind) => {
             let operation = snapshot.operations.operation(*op);
@@ -87,12 +87,12 @@ pub(super) fn banner_of(announcement: &Announcement, snapshot: &Snapshot) -> Ban
     }
 }
 
-fn alarm_banner(alarm: Alarm, place: Option<Place>, snapshot: &Snapshot) -> Banner {
+fn alarm_banner(alarm: Alarm, place: Option<Place>, snapshot: &MaskedSnapshot) -> Banner {
     match alarm {
         Alarm::ProgramError => Banner::new(Tone::Alarm, ["ERROR"]),
         Alarm::MessageRate => message_rate_banner(place, snapshot),
         Alarm::SplitBrain => {
-            let count = snapshot.view.split_brain_primaries().len();
+            let count = snapshot.split_brain_primaries().len();
             let forms = [format!("{count} PRIMARIES"), "PRIMARY".to_owned()];
             Banner {
                 subject: vec!["split brain:".to_owned(), "split brain".to_owned()],
@@ -112,14 +112,14 @@ fn alarm_banner(alarm: Alarm, place: Option<Place>, snapshot: &Snapshot) -> Bann
 }
 
 /// Returns the messages that a replica has sent a second.
-fn message_rate_banner(place: Option<Place>, snapshot: &Snapshot) -> Banner {
+fn message_rate_banner(place: Option<Place>, snapshot: &MaskedSnapshot) -> Banner {
     let (node, rate) = snapshot.message_rate(match place {
         Some(Place::Replica(node)) => Some(node),
         Some(Place::Cache(_)) | None => None,
     });
     let forms = [" messages/s", " msg/s", "/s"].map(|unit| format!("{rate:.1}{unit}"));
     Banner {
-        subject: vec![format!("{} sent", snapshot.view.replica_name(node))],
+        subject: vec![format!("{} sent", snapshot.replica_name(node))],
         ..Banner::new(Tone::Alarm, forms)
     }
 }
@@ -129,7 +129,7 @@ fn message_rate_banner(place: Option<Place>, snapshot: &Snapshot) -> Banner {
 fn verdict_subject(
     operation: &RunOperation,
     kind: &VerdictKind,
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
 ) -> Vec<String> {
     let is_witness = snapshot.stage_witness().map(|it| it.op) == Some(operation.op);
     let named = || operation_subject(operation, snapshot);
@@ -157,9 +157,9 @@ fn verdict_subject(
 }
 
 /// Names the answer of a read, if the replica that gave it shows something else.
-fn other_answer(read: &RunOperation, snapshot: &Snapshot) -> Option<Vec<String>> {
+fn other_answer(read: &RunOperation, snapshot: &MaskedSnapshot) -> Option<Vec<String>> {
     let found = read.found()?;
-    if read.cached.is_some() || *found == *snapshot.shown_state(*read.contacts.last()?, read.key) {
+    if read.cached.is_some() || *found == *snapshot.shown_state(*read.contacts.last()?, read.key)? {
         return None;
     }
     let text = match found.versions() {
@@ -174,13 +174,16 @@ fn other_answer(read: &RunOperation, snapshot: &Snapshot) -> Option<Vec<String>>
 }
 
 /// Returns `Ann's write` and `write`.
-pub(super) fn operation_subject(operation: &RunOperation, snapshot: &Snapshot) -> Vec<String> {
+pub(super) fn operation_subject(
+    operation: &RunOperation,
+    snapshot: &MaskedSnapshot,
+) -> Vec<String> {
     let noun = operation.act.verb_forms().noun.to_owned();
     owned_by(snapshot, Some(operation.client), noun)
 }
 
 /// Returns `Ann's green`, `green` and `a write`.
-fn write_subject(write: WriteId, snapshot: &Snapshot) -> Vec<String> {
+fn write_subject(write: WriteId, snapshot: &MaskedSnapshot) -> Vec<String> {
     let writer = snapshot.write(write).and_then(|it| it.writer);
     let mut forms = snapshot.version(write).map_or_else(Vec::new, |version| {
         let value = match &version.value {
@@ -194,7 +197,7 @@ fn write_subject(write: WriteId, snapshot: &Snapshot) -> Vec<String> {
 }
 
 /// Returns `text` with its client, and without: `Ann's green` and `green`.
-fn owned_by(snapshot: &Snapshot, client: Option<ClientId>, text: String) -> Vec<String> {
+fn owned_by(snapshot: &MaskedSnapshot, client: Option<ClientId>, text: String) -> Vec<String> {
     // A client may write its own name, as in a booking.
     let owner = client.map(|client| snapshot.client_name(client));
     let with_owner = owner

@@ -22,7 +22,7 @@ use laggard_sim::{KeyId, SimDuration, SimTime, protocol::RoleKind};
 use laggard_support::{distinct, text::pluralize, text_layout::cells};
 use laggard_term::theme::ColourRole;
 use laggard_view::{
-    Snapshot,
+    MaskedSnapshot,
     diagram::{
         Actor, Content, Diagram, DiagramPart, Lifeline, Presence, RunDiagram, Sign, State,
         brief::{Brief, Line as BriefLine, LineKind, Room, Tally, Word},
@@ -181,7 +181,7 @@ impl BriefForm {
     pub(super) fn new(
         picture: &DiagramPicture<'_>,
         run: RunDiagram,
-        snapshot: &Snapshot,
+        snapshot: &MaskedSnapshot,
         widths: Widths,
         height: u16,
     ) -> Self {

@@ -8,7 +8,7 @@ use laggard_sim::scenario::Drawing;
 use laggard_support::text_layout::cells;
 use laggard_term::theme::Styles;
 use laggard_view::{
-    Snapshot,
+    MaskedSnapshot,
     diagram::{DiagramPart, brief::Brief},
 };
 use ratatui::{
@@ -87,7 +87,7 @@ impl DiagramFigure {
     /// Fails if the width is strict, and a name or a word would be cut off in it.
     pub fn draw(
         part: &DiagramPart,
-        snapshot: &Snapshot,
+        snapshot: &MaskedSnapshot,
         styles: Styles<'_>,
         room: FigureRoom,
     ) -> Result<Self, TooNarrow> {

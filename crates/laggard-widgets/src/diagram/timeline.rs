@@ -7,7 +7,7 @@ use laggard_sim::{NodeId, data::CausalOrder, scenario::Drawing};
 use laggard_support::text::join;
 use laggard_term::theme::{ColourRole, Styles};
 use laggard_view::{
-    Highlight, Snapshot,
+    Highlight, MaskedSnapshot,
     diagram::{Actor, Banner, ClockedEvent, Diagram, Presence, Row, RunDiagram, Selection},
 };
 use ratatui::{
@@ -74,20 +74,20 @@ pub struct Choices {
 
 impl TimelineState {
     /// Returns true if a run has a diagram in `width` columns. Traffic has too many events for one.
-    pub fn has_diagram(snapshot: &Snapshot, width: u16) -> bool {
+    pub fn has_diagram(snapshot: &MaskedSnapshot, width: u16) -> bool {
         let caches = if snapshot.has_cache() {
             snapshot.drawn_caches().count()
         } else {
             0
         };
         !snapshot.has_had_workload()
-            && MIN_COLUMNS * (snapshot.view.replicas.len() + caches) <= width.into()
+            && MIN_COLUMNS * (snapshot.replicas().len() + caches) <= width.into()
     }
 
     /// Returns the picture of `snapshot`, in which the names of the `marked` actors stand out.
     pub fn picture<'a>(
         &self,
-        snapshot: &Snapshot,
+        snapshot: &MaskedSnapshot,
         styles: Styles<'a>,
         marked: Vec<Actor>,
         room: DiagramRoom,
@@ -109,12 +109,12 @@ impl TimelineState {
     pub(super) fn full_picture<'a>(
         &self,
         run: &RunDiagram,
-        snapshot: &Snapshot,
+        snapshot: &MaskedSnapshot,
         styles: Styles<'a>,
     ) -> DiagramPicture<'a> {
         let drawing = snapshot.drawing();
         let diagram = &run.diagram;
-        let past = diagram.rows_until(snapshot.view.position);
+        let past = diagram.rows_until(snapshot.position());
         let events = clocked_events(run, snapshot);
         let chosen = self.chosen_row(diagram, &events, snapshot);
         let causes = match chosen {
@@ -132,7 +132,7 @@ impl TimelineState {
         let known_keys = diagram
             .keys
             .iter()
-            .filter(|(key, _)| key.index() < snapshot.view.keys.len());
+            .filter(|(key, _)| key.index() < snapshot.keys().len());
         DiagramPicture {
             styles,
             words: Words {
@@ -156,7 +156,7 @@ impl TimelineState {
 
     /// Returns the form that is asked for. A script that shows the full form keeps it between the steps
     /// that show a diagram.
-    fn form(&self, snapshot: &Snapshot) -> Form {
+    fn form(&self, snapshot: &MaskedSnapshot) -> Form {
         let mut shown = snapshot.scenario.script.iter().map(|step| step.show);
         match (self.form, snapshot.drawing()) {
             (Some(form), _) => form,
@@ -168,7 +168,7 @@ impl TimelineState {
 
     /// Returns the form that follows the present one. `layout` has the full form in the place of the
     /// brief one if that has no room.
-    pub fn next_form(&self, snapshot: &Snapshot, layout: Option<&DiagramLayout>) -> Form {
+    pub fn next_form(&self, snapshot: &MaskedSnapshot, layout: Option<&DiagramLayout>) -> Form {
         match self.form(snapshot) {
             Form::Brief if layout.is_none_or(|layout| layout.brief.is_some()) => Form::Full,
             Form::Brief | Form::Full => Form::AllMessages,
@@ -177,7 +177,7 @@ impl TimelineState {
     }
 
     /// Returns the rows among which the user chooses, while `layout` is drawn.
-    pub fn choices(&self, snapshot: &Snapshot, layout: Option<&DiagramLayout>) -> Choices {
+    pub fn choices(&self, snapshot: &MaskedSnapshot, layout: Option<&DiagramLayout>) -> Choices {
         let run = snapshot.diagram(self.selection(snapshot));
         let events = clocked_events(&run, snapshot);
         let rows = if snapshot.drawing().has_clocks() {
@@ -194,7 +194,7 @@ impl TimelineState {
         }
     }
 
-    fn selection(&self, snapshot: &Snapshot) -> Selection {
+    fn selection(&self, snapshot: &MaskedSnapshot) -> Selection {
         match self.form {
             _ if snapshot.drawing().has_clocks() => Selection::Copies,
             Some(Form::AllMessages) => Selection::All,
@@ -207,9 +207,9 @@ impl TimelineState {
         &self,
         diagram: &Diagram,
         events: &[ClockedEvent],
-        snapshot: &Snapshot,
+        snapshot: &MaskedSnapshot,
     ) -> Option<usize> {
-        let playhead = snapshot.view.position;
+        let playhead = snapshot.position();
         let by_user = self
             .chosen
             .and_then(|id| diagram.rows.binary_search_by_key(&id, |row| row.id).ok());
@@ -229,9 +229,9 @@ impl TimelineState {
 
 impl DiagramLayout {
     /// Returns what the rows in view tell of the present of the run.
-    pub fn drawn(&self, snapshot: &Snapshot, styles: Styles<'_>) -> Drawn {
+    pub fn drawn(&self, snapshot: &MaskedSnapshot, styles: Styles<'_>) -> Drawn {
         let diagram = &self.diagram;
-        let past = diagram.rows_until(snapshot.view.position);
+        let past = diagram.rows_until(snapshot.position());
         let mut drawn = Drawn::default();
         for &(area, index) in self.rows.iter().filter(|(_, index)| *index < past) {
             let row = &diagram.rows[index];
@@ -317,8 +317,8 @@ impl DiagramLayout {
 
     /// Returns the last row with the settings of the top of the picture, if a change that is in view or
     /// has happened follows it. The heading has to state these settings.
-    pub fn row_before_new_settings(&self, snapshot: &Snapshot) -> Option<&Row> {
-        let past = self.diagram.rows_until(snapshot.view.position);
+    pub fn row_before_new_settings(&self, snapshot: &MaskedSnapshot) -> Option<&Row> {
+        let past = self.diagram.rows_until(snapshot.position());
         let is_setting = |row: &&Row| matches!(row.banner, Some(Banner::Setting(_)));
         let is_heading = |row: &&Row| is_setting(row) || matches!(row.banner, Some(Banner::Act(_)));
         let end = self.recent_rows.end.max(past).min(self.diagram.rows.len());
@@ -363,8 +363,8 @@ impl DiagramLayout {
 }
 
 /// Returns the items of the partition that began in `step`, if it still stands.
-fn cuts_begun_in(step: u64, snapshot: &Snapshot) -> Vec<Highlight> {
-    let stands = |id| snapshot.view.partitions.iter().any(|it| it.id == id);
+fn cuts_begun_in(step: u64, snapshot: &MaskedSnapshot) -> Vec<Highlight> {
+    let stands = |id| snapshot.partitions().iter().any(|it| it.id == id);
     let faults = snapshot.operations.faults.iter().rev();
     let mut in_step = faults.filter(|fault| fault.position.position.step == step);
     let cuts = in_step.find_map(|fault| match &fault.kind {
@@ -375,7 +375,7 @@ fn cuts_begun_in(step: u64, snapshot: &Snapshot) -> Vec<Highlight> {
 }
 
 /// Returns the events of a diagram that shows clocks. They are unknown once its beginning is forgotten.
-fn clocked_events(run: &RunDiagram, snapshot: &Snapshot) -> Vec<ClockedEvent> {
+fn clocked_events(run: &RunDiagram, snapshot: &MaskedSnapshot) -> Vec<ClockedEvent> {
     if snapshot.drawing().has_clocks() && run.begins.is_none() {
         run.diagram.clocked_events()
     } else {
@@ -387,7 +387,7 @@ fn clocked_events(run: &RunDiagram, snapshot: &Snapshot) -> Vec<ClockedEvent> {
 fn clocks(
     events: &[ClockedEvent],
     chosen: Option<usize>,
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
     styles: Styles<'_>,
 ) -> (Line<'static>, BTreeMap<usize, Line<'static>>) {
     let chosen = events.iter().find(|event| Some(event.row) == chosen);
@@ -424,9 +424,9 @@ fn clocks(
 }
 
 /// Returns the forms of the line below the diagram, the longest first.
-fn footer(run: &RunDiagram, snapshot: &Snapshot, shows_causes: bool) -> Vec<String> {
+fn footer(run: &RunDiagram, snapshot: &MaskedSnapshot, shows_causes: bool) -> Vec<String> {
     const ONLY_DRAWN: &str = "Only the messages drawn count.";
-    let name = |node: NodeId| snapshot.view.replica_name(node);
+    let name = |node: NodeId| snapshot.replica_name(node);
     let legend = match snapshot.drawing() {
         Drawing::VectorClocks => Some(format!(
             "Events at [{}].",

@@ -11,7 +11,7 @@
 use laggard_sim::{KeyId, protocol::leaderless::TreeNodes};
 use laggard_support::text::pluralize;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Snapshot, drawings::Exchange};
+use laggard_view::{MaskedSnapshot, drawings::Exchange};
 use ratatui::text::{Line, Span};
 
 use super::{table, version_chip};
@@ -22,12 +22,12 @@ const KEY_WIDTH: usize = 2;
 const FIGURES_WIDTH: usize = 12;
 
 pub(super) fn lines(
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
     styles: Styles<'_>,
     width: u16,
 ) -> Option<Vec<Line<'static>>> {
     let exchange = Exchange::next(snapshot)?;
-    let keys = snapshot.view.keys.len();
+    let keys = snapshot.keys().len();
     let mut lines = vec![heading(&exchange, snapshot, styles), Line::default()];
     if keys.next_power_of_two() * KEY_WIDTH + FIGURES_WIDTH <= usize::from(width) {
         let figure = |text: String| Line::from(styles.span(text, ColourRole::Dim));
@@ -57,15 +57,15 @@ fn hashes(count: usize) -> String {
 }
 
 /// Names both replicas, with what they hold of the focused key.
-fn heading(exchange: &Exchange, snapshot: &Snapshot, styles: Styles<'_>) -> Line<'static> {
+fn heading(exchange: &Exchange, snapshot: &MaskedSnapshot, styles: Styles<'_>) -> Line<'static> {
     let mut line = Line::from(styles.span("next exchange", ColourRole::Dim));
     for node in exchange.replicas {
-        let name = format!("   {} ", snapshot.view.replica_name(node));
+        let name = format!("   {} ", snapshot.replica_name(node));
         line.push_span(styles.span(name, ColourRole::Title));
-        let held = snapshot.held(node, snapshot.focus.key);
+        let held = snapshot.held(node, snapshot.key());
         line.extend(
-            held.versions()
-                .iter()
+            held.iter()
+                .flat_map(|held| held.versions())
                 .map(|version| version_chip(version, styles)),
         );
     }
@@ -126,9 +126,9 @@ fn tree_level(exchange: &Exchange, level: u8, styles: Styles<'_>) -> Line<'stati
 }
 
 /// Returns a cell for each key, which is filled if the key's value is sent.
-fn key_row(exchange: &Exchange, snapshot: &Snapshot, styles: Styles<'_>) -> Line<'static> {
+fn key_row(exchange: &Exchange, snapshot: &MaskedSnapshot, styles: Styles<'_>) -> Line<'static> {
     let cell = |key: KeyId| match exchange.keys.contains(&key) {
-        true if key == snapshot.focus.key => styles.span("█ ", ColourRole::Title),
+        true if key == snapshot.key() => styles.span("█ ", ColourRole::Title),
         true => styles.span("█ ", ColourRole::Border),
         false => styles.span("· ", ColourRole::Border),
     };

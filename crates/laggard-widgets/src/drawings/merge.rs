@@ -17,7 +17,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Snapshot, drawings::Merge};
+use laggard_view::{MaskedSnapshot, drawings::Merge};
 use ratatui::text::Line;
 
 use super::{MAX_VALUE_WIDTH, table, version_chip};
@@ -29,13 +29,13 @@ struct Column {
     cells: [String; 3],
 }
 
-pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
+pub(super) fn lines(snapshot: &MaskedSnapshot, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
     let merge = Merge::latest(snapshot)?;
     let states = [&merge.own, &merge.received, &merge.result];
     let (columns, rule) = match states.map(KeyState::as_crdt) {
         [Some(own), Some(received), Some(result)] => {
             let states = [&**own, &**received, &**result];
-            if snapshot.view.settings.kind(snapshot.focus.key) == ValueKind::Set {
+            if snapshot.settings().kind(snapshot.key()) == ValueKind::Set {
                 (adds(states, snapshot), "an add stays unless it was removed")
             } else {
                 (counts(states, snapshot), "the larger of each count")
@@ -45,13 +45,13 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
     };
 
     let dim = |text: &str| Line::from(styles.span(text, ColourRole::Dim));
-    let mut heading = vec![dim(snapshot.view.key_name(snapshot.focus.key))];
+    let mut heading = vec![dim(snapshot.key_name(snapshot.key()))];
     heading.extend(columns.iter().map(|column| dim(&column.heading)));
     heading.push(dim("value"));
     let mut rows = vec![heading];
     let labels = [(merge.to, "had"), (merge.from, "sent"), (merge.to, "has")];
     for (index, (node, verb)) in labels.into_iter().enumerate() {
-        let name = styles.span(snapshot.view.replica_name(node), ColourRole::Title);
+        let name = styles.span(snapshot.replica_name(node), ColourRole::Title);
         let mut row = vec![name + styles.span(format!(" {verb}"), ColourRole::Text)];
         for column in &columns {
             // The cells that the result agrees with are bright.
@@ -79,7 +79,7 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
 }
 
 /// Returns a column for each sum of a counter that is not zero everywhere.
-fn counts(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
+fn counts(states: [&CrdtState; 3], snapshot: &MaskedSnapshot) -> Vec<Column> {
     let entries = states.iter().flat_map(|state| state.seen().entries());
     let actors: BTreeSet<ActorId> = entries.map(|(actor, _)| actor).collect();
     let mut columns = Vec::new();
@@ -89,7 +89,7 @@ fn counts(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
         for (verb, sums) in [("counted", added), ("subtracted", taken)] {
             if sums != [0; 3] {
                 columns.push(Column {
-                    heading: format!("{verb} at {}", snapshot.view.actor_name(actor)),
+                    heading: format!("{verb} at {}", snapshot.actor_name(actor)),
                     cells: sums.map(|sum| sum.to_string()),
                 });
             }
@@ -99,7 +99,7 @@ fn counts(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
 }
 
 /// Returns a column for each add that one of the states still has.
-fn adds(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
+fn adds(states: [&CrdtState; 3], snapshot: &MaskedSnapshot) -> Vec<Column> {
     let mut seen = BTreeSet::new();
     let mut all: Vec<_> = states.iter().flat_map(|state| state.adds()).collect();
     all.retain(|(element, dot)| seen.insert((element, dot.actor, dot.counter)));
@@ -110,7 +110,7 @@ fn adds(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
         columns.push(Column {
             heading: match dot.counter {
                 0 => format!("initial {element}"),
-                _ => format!("{element} from {}", snapshot.view.actor_name(dot.actor)),
+                _ => format!("{element} from {}", snapshot.actor_name(dot.actor)),
             },
             cells: states.map(|state| add_status(state, add).to_owned()),
         });
@@ -131,11 +131,8 @@ fn add_status(state: &CrdtState, add: &(Value, Dot)) -> &'static str {
 }
 
 /// Says what has decided a merge of plain values.
-fn version_rule(merge: &Merge, snapshot: &Snapshot) -> &'static str {
-    let conflicts = snapshot
-        .view
-        .settings
-        .conflict_resolution(snapshot.focus.key);
+fn version_rule(merge: &Merge, snapshot: &MaskedSnapshot) -> &'static str {
+    let conflicts = snapshot.settings().conflict_resolution(snapshot.key());
     if merge.own.is_empty() {
         "any version beats nothing"
     } else if merge.result.all_versions().len() > 1 {

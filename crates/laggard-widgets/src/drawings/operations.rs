@@ -27,7 +27,7 @@ use laggard_sim::{
 };
 use laggard_support::text::join;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Highlight, OperationBar, Snapshot, VerdictKind};
+use laggard_view::{Highlight, MaskedSnapshot, OperationBar, VerdictKind};
 use ratatui::{
     layout::Rect,
     text::{Line, Span},
@@ -57,7 +57,7 @@ const CARD_ROWS: usize = 4;
 const USUAL_ROWS: usize = 15;
 
 /// Returns the operations that may get a bar, in the order of their answers. Open ones come last.
-pub fn latest_operations(snapshot: &Snapshot) -> Vec<&RunOperation> {
+pub fn latest_operations(snapshot: &MaskedSnapshot) -> Vec<&RunOperation> {
     let newest_first = current_history(snapshot).rev();
     let mut latest: Vec<_> = newest_first.take(SEARCHED_OPERATIONS).collect();
     latest.shared_sort_by_key(|operation| {
@@ -69,14 +69,14 @@ pub fn latest_operations(snapshot: &Snapshot) -> Vec<&RunOperation> {
     });
     let mut first = latest.len().saturating_sub(MAX_BARS);
     if !is_one_history(&snapshot.scenario.script) {
-        first = first.max(count_unrelated_prefix(&latest, snapshot.focus.key));
+        first = first.max(count_unrelated_prefix(&latest, snapshot.key()));
     }
     latest.split_off(first)
 }
 
 /// Returns the operations of the history that is being made or judged, oldest first. If the script
 /// judges the latest operation's key in a history of certain keys, other keys are left out.
-fn current_history(snapshot: &Snapshot) -> impl DoubleEndedIterator<Item = &RunOperation> {
+fn current_history(snapshot: &MaskedSnapshot) -> impl DoubleEndedIterator<Item = &RunOperation> {
     let operations = &snapshot.operations.operations;
     let script = &snapshot.scenario.script;
     let keys = operations
@@ -138,7 +138,7 @@ fn shares_keys_across(operations: &[&RunOperation], split: usize) -> bool {
 
 /// Returns a sentence for each bar, in the order of the requests. Like the bars at a question, they
 /// contain no verdict.
-pub fn operation_sentences(snapshot: &Snapshot) -> Vec<String> {
+pub fn operation_sentences(snapshot: &MaskedSnapshot) -> Vec<String> {
     let mut operations = latest_operations(snapshot);
     operations.shared_sort_by_key(|operation| operation.invoked);
     let sentence = |operation| bar::sentence(snapshot, operation);
@@ -152,7 +152,7 @@ pub fn operation_sentences(snapshot: &Snapshot) -> Vec<String> {
 }
 
 /// Returns the bars for the page on a phone, in the order of the requests.
-pub fn operation_bars(snapshot: &Snapshot) -> Vec<OperationBar> {
+pub fn operation_bars(snapshot: &MaskedSnapshot) -> Vec<OperationBar> {
     let mut operations = latest_operations(snapshot);
     operations.shared_sort_by_key(|operation| operation.invoked);
     let ends = operations
@@ -172,13 +172,13 @@ pub fn operation_bars(snapshot: &Snapshot) -> Vec<OperationBar> {
 }
 
 /// Returns `At first, x = 0.`, or `None` if no key of the operations had a value.
-fn initial_values(snapshot: &Snapshot, operations: &[&RunOperation]) -> Option<String> {
+fn initial_values(snapshot: &MaskedSnapshot, operations: &[&RunOperation]) -> Option<String> {
     let shown = snapshot
         .scenario
         .initial
         .iter()
         .filter(|(key, _)| operations.iter().any(|operation| operation.key == *key));
-    let values = shown.map(|(key, value)| format!("{} = {value}", snapshot.view.key_name(*key)));
+    let values = shown.map(|(key, value)| format!("{} = {value}", snapshot.key_name(*key)));
     let values = join(values, ", ");
     (!values.is_empty()).then(|| format!("At first, {values}."))
 }
@@ -186,7 +186,7 @@ fn initial_values(snapshot: &Snapshot, operations: &[&RunOperation]) -> Option<S
 /// Returns the picture of as many of the `latest` operations as fit `area`, and the items that it
 /// tells.
 pub(super) fn lines(
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
     latest: &[&RunOperation],
     styles: Styles<'_>,
     area: Rect,
@@ -210,7 +210,7 @@ pub(super) fn lines(
 
 /// Some operations, arranged in an area that they fit.
 struct Chart<'a> {
-    snapshot: &'a Snapshot,
+    snapshot: &'a MaskedSnapshot,
     styles: Styles<'a>,
     form: Form,
     /// The operation of each bar.
@@ -229,7 +229,7 @@ struct Chart<'a> {
 impl<'a> Chart<'a> {
     /// Returns `None` if the operations do not fit `area` in this form.
     fn new(
-        snapshot: &'a Snapshot,
+        snapshot: &'a MaskedSnapshot,
         styles: Styles<'a>,
         operations: &[&'a RunOperation],
         form: Form,
@@ -288,7 +288,7 @@ impl<'a> Chart<'a> {
         };
         let steps = order.operations.iter().map(|&index| {
             let operation = self.operations[index];
-            let text = bar::flat_text(operation, Some(self.snapshot.view.key_name(operation.key)));
+            let text = bar::flat_text(operation, Some(self.snapshot.key_name(operation.key)));
             match reader {
                 Some(_) => text,
                 None => format!("{} {text}", name(operation)),
@@ -454,7 +454,7 @@ impl<'a> Chart<'a> {
 
 /// Returns what is wrong with a read, or that a write is lost, unless the script is leading up to a
 /// question.
-fn verdict(snapshot: &Snapshot, operation: &RunOperation) -> Option<LaneVerdict> {
+fn verdict(snapshot: &MaskedSnapshot, operation: &RunOperation) -> Option<LaneVerdict> {
     let step = snapshot.script.focus.as_ref()?.step;
     let mut coming = snapshot.scenario.script.iter().skip(step);
     let prompt = coming.find_map(LessonPrompt::of);

@@ -11,7 +11,7 @@
 
 use laggard_term::theme::{ColourRole, Styles};
 use laggard_view::{
-    Snapshot,
+    MaskedSnapshot,
     drawings::{ClusterRounds, Spread},
 };
 use ratatui::{
@@ -47,12 +47,12 @@ const EIGHTHS: [&str; 9] = [
 ];
 
 pub(super) fn lines(
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
     styles: Styles<'_>,
     area: Rect,
 ) -> Option<Vec<Line<'static>>> {
     let spread = Spread::of(snapshot)?;
-    let period = snapshot.view.settings.anti_entropy.periodic()?.every;
+    let period = snapshot.settings().anti_entropy.periodic()?.every;
     let counts = spread.counts(period, snapshot.clock.shown_time);
     let height = usize::from(area.height).checked_sub(TEXT_ROWS)?;
     let left = spread_lines(&spread, &counts, height.min(MAX_BAR_HEIGHT), styles);

@@ -14,7 +14,7 @@ use laggard_sim::{
     data::{CausalOrder, Version},
 };
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 use ratatui::text::Line;
 
 use super::{MAX_VALUE_WIDTH, clip, table};
@@ -22,8 +22,8 @@ use super::{MAX_VALUE_WIDTH, clip, table};
 /// The number of writes in the table.
 const MAX_WRITES: usize = 3;
 
-pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
-    let writes = snapshot.writes(snapshot.focus.key);
+pub(super) fn lines(snapshot: &MaskedSnapshot, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
+    let writes = snapshot.writes(snapshot.key());
     let versions: Vec<&Version> = writes.map(|write| write.version).collect();
     if versions.is_empty() {
         return None;
@@ -31,13 +31,13 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
     let dim = |text: &str| Line::from(styles.span(text, ColourRole::Dim));
 
     let shown = &versions[versions.len().saturating_sub(MAX_WRITES)..];
-    let mut actors: BTreeSet<ActorId> = snapshot.view.first_actors().collect();
+    let mut actors: BTreeSet<ActorId> = snapshot.first_actors().collect();
     for version in shown {
         actors.extend(version.history().entries().map(|(actor, _)| actor));
     }
 
     let mut heading = vec![dim("writes at")];
-    let names = actors.iter().map(|actor| snapshot.view.actor_name(*actor));
+    let names = actors.iter().map(|actor| snapshot.actor_name(*actor));
     heading.extend(names.map(|name| dim(&name)));
     let mut rows = vec![heading];
     for version in shown {

@@ -19,7 +19,7 @@ use laggard_sim::{
 };
 use laggard_support::{text::compact_value, text_layout::cells};
 use laggard_term::theme::ColourRole::{self, Dim, Text, Title, Trouble};
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 use unicode_width::UnicodeWidthStr;
 
 use super::{
@@ -116,7 +116,7 @@ impl VerdictKind {
 
 /// The operations and events of a snapshot as table rows. It is built anew for each frame or key press.
 pub struct RunRows<'a> {
-    snapshot: &'a Snapshot,
+    snapshot: &'a MaskedSnapshot,
     rows: Vec<Row<'a>>,
     anomalies: AnomaliesByOperation,
     columns: Vec<TableColumn>,
@@ -125,7 +125,7 @@ pub struct RunRows<'a> {
 impl<'a> RunRows<'a> {
     /// Collects the rows of `snapshot`. Long series of routine events are folded, unless `state`
     /// is unfolded or filtered.
-    pub fn of(snapshot: &'a Snapshot, state: &TableState) -> Self {
+    pub fn of(snapshot: &'a MaskedSnapshot, state: &TableState) -> Self {
         let mut rows = subjects(snapshot);
         if !state.is_unfolded && !state.is_filtered() {
             rows = folded(merge_repeated_changes(rows, snapshot));
@@ -212,7 +212,7 @@ impl<'a> RunRows<'a> {
             .recorded_verdict_on(operation)
             .map(|it| it.kind);
         if self.anomalies.lost(operation.op) {
-            let how = match self.snapshot.findings.write_outcomes.get(&operation.op) {
+            let how = match self.snapshot.write_outcome(operation.op) {
                 Some(WriteOutcome::RolledBack) => "LOST: rolled back",
                 Some(WriteOutcome::Overwritten) => "LOST: overwritten",
                 _ => "LOST",
@@ -232,7 +232,7 @@ impl<'a> RunRows<'a> {
         };
         let label = match &operation.answer {
             Some(outcome) => {
-                outcome_text(outcome, "", operation.act.kind(), &self.snapshot.view.names).label
+                outcome_text(outcome, "", operation.act.kind(), self.snapshot.names()).label
             }
             None => String::new(),
         };
@@ -254,13 +254,11 @@ impl<'a> RunRows<'a> {
             _ if !broken.is_empty() && operation.has_succeeded() => wrong.saying(broken),
             OperationStatus::Stale(_) => wrong.saying("STALE"),
             OperationStatus::Fresh => Notable.saying("fresh"),
-            OperationStatus::Acknowledged => {
-                match self.snapshot.findings.write_outcomes.get(&operation.op) {
-                    Some(WriteOutcome::Overwritten) => Anomaly.saying("overwritten"),
-                    Some(outcome) => VerdictKind::of_write(*outcome).saying(outcome.name()),
-                    None => Routine.saying("acknowledged"),
-                }
-            }
+            OperationStatus::Acknowledged => match self.snapshot.write_outcome(operation.op) {
+                Some(WriteOutcome::Overwritten) => Anomaly.saying("overwritten"),
+                Some(outcome) => VerdictKind::of_write(outcome).saying(outcome.name()),
+                None => Routine.saying("acknowledged"),
+            },
             OperationStatus::Waiting => Notable.saying("waiting"),
             OperationStatus::Refused | OperationStatus::Unknown => {
                 Failure.saying(failure_text(operation, label))
@@ -295,7 +293,7 @@ impl RowSource for RunRows<'_> {
             HistoryOutcome::Unknown if operation.answer.is_none() => "waiting",
             HistoryOutcome::Unknown => "unknown",
         };
-        let names = &self.snapshot.view.names;
+        let names = self.snapshot.names();
         let client = names.client(operation.client);
         let key = names.key(operation.key);
         let client_name = if operation.by_workload && is_second_person(client) {
@@ -305,7 +303,7 @@ impl RowSource for RunRows<'_> {
         };
         let replica = match operation.cached {
             Some(hit) => self.snapshot.cache_name(hit.cache).unwrap_or("cache"),
-            None => replica_of(operation).map_or("", |node| self.snapshot.view.replica_name(node)),
+            None => replica_of(operation).map_or("", |node| self.snapshot.replica_name(node)),
         };
 
         TableRow {
@@ -339,7 +337,7 @@ impl RowSource for RunRows<'_> {
 }
 
 /// Returns the operations in the order of their invocation, with the other events between them.
-fn subjects(snapshot: &Snapshot) -> Vec<Row<'_>> {
+fn subjects(snapshot: &MaskedSnapshot) -> Vec<Row<'_>> {
     let mut by_step: Vec<_> = snapshot
         .operations
         .operations
@@ -366,7 +364,7 @@ fn subjects(snapshot: &Snapshot) -> Vec<Row<'_>> {
 }
 
 /// Replaces consecutive changes of one setting by a row for the last, which has the ID of the first.
-fn merge_repeated_changes<'a>(rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Row<'a>> {
+fn merge_repeated_changes<'a>(rows: Vec<Row<'a>>, snapshot: &MaskedSnapshot) -> Vec<Row<'a>> {
     let command = |event: &EventLine| snapshot.command_at(event.position.step);
     let mut kept: Vec<Row<'a>> = Vec::new();
     let mut changes = 1;
@@ -441,23 +439,23 @@ fn replica_of(operation: &RunOperation) -> Option<NodeId> {
 }
 
 /// Returns the columns of the table, sized for the names and times in `snapshot`.
-fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
-    let view = &snapshot.view;
+fn columns(snapshot: &MaskedSnapshot) -> Vec<TableColumn> {
     let operations = &snapshot.operations.operations;
-    let workload = view
-        .names
+    let workload = snapshot
+        .names()
         .scenario()
         .workload
         .iter()
         .map(|_| WORKLOAD.len());
     let client = widest(
-        view.clients
+        snapshot
+            .clients()
             .iter()
             .map(|client| client.name.width())
             .chain(workload),
     );
-    let key = if view.keys.len() > 1 {
-        widest(view.keys.iter().map(|key| key.width())).max(3)
+    let key = if snapshot.keys().len() > 1 {
+        widest(snapshot.keys().iter().map(|key| key.width())).max(3)
     } else {
         0
     };
@@ -465,28 +463,21 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
         .iter()
         .map(|operation| operation.level.to_string().len());
     // A program decides by itself how many replicas it asks.
-    let level = if snapshot.view.runs_program() {
+    let level = if snapshot.runs_program() {
         0
     } else {
         widest(levels).max(5)
     };
     let invocations = operations.iter().map(|operation| operation.invoked.time());
-    let times = invocations.chain(
-        snapshot
-            .recent
-            .events
-            .iter()
-            .map(|event| event.position.time),
-    );
+    let times = invocations.chain(snapshot.event_times());
     let time = widest(times.map(|at| at.to_string().len())).max(MIN_TIME_WIDTH);
     let caches = snapshot
         .scenario
         .cache_ids()
         .filter_map(|cache| snapshot.cache_name(cache));
-    let places = view
-        .replicas
-        .iter()
-        .map(|replica| &*replica.name)
+    let places = snapshot
+        .replicas()
+        .map(|replica| replica.name)
         .chain(caches);
     let replica = widest(places.map(UnicodeWidthStr::width)).max(5);
     // A workload has thousands of operations, and its single values are short.
@@ -595,14 +586,14 @@ impl RunRows<'_> {
         let Some(operation) = index.and_then(|index| self.operation(index)) else {
             return vec![("nothing is chosen".into(), Dim)];
         };
-        let names = &self.snapshot.view.names;
+        let names = self.snapshot.names();
         let mut lines = vec![
             (
-                request_text(operation, &self.snapshot.view.settings, names),
+                request_text(operation, self.snapshot.settings(), names),
                 Text,
             ),
             (
-                answer_text(operation, &self.snapshot.view.settings, names),
+                answer_text(operation, self.snapshot.settings(), names),
                 Text,
             ),
         ];
@@ -626,7 +617,7 @@ impl RunRows<'_> {
         {
             lines.push((text, role));
         }
-        if let Some(&outcome) = self.snapshot.findings.write_outcomes.get(&operation.op) {
+        if let Some(outcome) = self.snapshot.write_outcome(operation.op) {
             lines.push((
                 write_outcome_text(outcome).into(),
                 VerdictKind::of_write(outcome).role(),

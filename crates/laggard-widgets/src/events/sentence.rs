@@ -7,18 +7,18 @@ use laggard_explain::{EventCategory, EventLine};
 use laggard_sim::{WordKind, WriteMention, action::NodeStatus};
 use laggard_support::{text::clip, text_layout::unbroken_words};
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 use ratatui::text::Span;
 
 const MAX_VALUE_WIDTH: usize = 24;
 
 pub(super) struct SentenceStyler<'a> {
-    snapshot: &'a Snapshot,
+    snapshot: &'a MaskedSnapshot,
     styles: Styles<'a>,
 }
 
 impl<'a> SentenceStyler<'a> {
-    pub(super) fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+    pub(super) fn new(snapshot: &'a MaskedSnapshot, styles: Styles<'a>) -> Self {
         Self { snapshot, styles }
     }
 
@@ -63,11 +63,11 @@ impl<'a> SentenceStyler<'a> {
     /// Appends a write as a chip. Its key is shown only if the run has several.
     fn push_chip(&self, words: &mut Vec<Span<'static>>, write: &WriteMention) {
         if let Some(key) = write.key
-            && self.snapshot.view.keys.len() > 1
+            && self.snapshot.keys().len() > 1
         {
             words.push(
                 self.styles
-                    .span(self.snapshot.view.key_name(key), ColourRole::Dim),
+                    .span(self.snapshot.key_name(key), ColourRole::Dim),
             );
         }
         let value = clip(&write.value, MAX_VALUE_WIDTH, "…");

@@ -15,7 +15,7 @@ use laggard_support::{
     text_layout::{cells, wrap},
 };
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Highlight, Snapshot};
+use laggard_view::{Highlight, MaskedSnapshot};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -63,7 +63,7 @@ impl VisibleRow {
 /// The table of the Events tab.
 pub struct EventTable<'a> {
     /// The run whose operations and events are listed.
-    pub snapshot: &'a Snapshot,
+    pub snapshot: &'a MaskedSnapshot,
     /// The colours and glyphs to draw with.
     pub styles: Styles<'a>,
     /// The selection and the filter.
@@ -131,7 +131,6 @@ impl EventTable<'_> {
             return Some("Older operations and events are no longer kept.".to_owned());
         }
         self.snapshot
-            .recent
             .has_forgotten_events()
             .then(|| "Of the older events, only the operations are kept.".to_owned())
     }

@@ -10,12 +10,12 @@ use laggard_sim::{
 };
 use laggard_support::text::{clip, join};
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 use ratatui::text::Line;
 use unicode_width::UnicodeWidthStr;
 
 use super::verdict::{LaneVerdict, failure_word};
-use crate::cluster::waiting_time;
+use crate::waiting_time::waiting_time;
 
 /// The moment at which an operation takes effect.
 pub(crate) const POINT: &str = "●";
@@ -68,7 +68,7 @@ struct Caption {
 
 impl Caption {
     fn new(
-        snapshot: &Snapshot,
+        snapshot: &MaskedSnapshot,
         operation: &RunOperation,
         shown: &[&RunOperation],
         key: Option<&str>,
@@ -103,13 +103,13 @@ impl Caption {
 impl Bar {
     /// Returns the bar of `operation`, which is one of the `shown` operations.
     pub(crate) fn new(
-        snapshot: &Snapshot,
+        snapshot: &MaskedSnapshot,
         operation: &RunOperation,
         shown: &[&RunOperation],
         form: Form,
     ) -> Self {
-        let has_other_keys = shown.iter().any(|other| other.key != snapshot.focus.key);
-        let key = has_other_keys.then(|| snapshot.view.key_name(operation.key));
+        let has_other_keys = shown.iter().any(|other| other.key != snapshot.key());
+        let key = has_other_keys.then(|| snapshot.key_name(operation.key));
         let text = match form {
             Form::Detailed | Form::Full => value_text(operation),
             Form::Brief => short_value_text(operation),
@@ -284,18 +284,17 @@ fn colour(operation: &RunOperation) -> String {
 }
 
 /// Returns the replicas that answered a read, if there were several.
-fn responders(snapshot: &Snapshot, operation: &RunOperation) -> Option<String> {
-    let has_quorum =
-        snapshot.view.settings.protocol.has_no_leader() && operation.answered.len() > 1;
+fn responders(snapshot: &MaskedSnapshot, operation: &RunOperation) -> Option<String> {
+    let has_quorum = snapshot.settings().protocol.has_no_leader() && operation.answered.len() > 1;
     let names = operation
         .answered
         .iter()
-        .map(|node| snapshot.view.replica_name(*node));
+        .map(|node| snapshot.replica_name(*node));
     (has_quorum && operation.act.is_read()).then(|| format!("via {}", join(names, "+")))
 }
 
 /// Returns what a bar shows as a sentence: `Ann: write x, 7. Requested at 0s, answered at 2s.`
-pub(crate) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String {
+pub(crate) fn sentence(snapshot: &MaskedSnapshot, operation: &RunOperation) -> String {
     let verb = operation.act.verb();
     let value = value_text(operation);
     let began = operation.invoked.time();
@@ -307,18 +306,18 @@ pub(crate) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String 
     format!(
         "{}: {verb} {}, {value}. Requested at {began}, {}{end}.",
         snapshot.client_name(operation.client),
-        snapshot.view.key_name(operation.key),
+        snapshot.key_name(operation.key),
         failure(operation).unwrap_or("answered"),
     )
 }
 
 /// Returns the text of a bar that has no lane, such as `Ann: write x = 5`.
-pub(crate) fn label(snapshot: &Snapshot, operation: &RunOperation) -> String {
+pub(crate) fn label(snapshot: &MaskedSnapshot, operation: &RunOperation) -> String {
     let client = snapshot.client_name(operation.client);
     let text = inline_text(
         operation,
         operation.act.verb(),
-        Some(snapshot.view.key_name(operation.key)),
+        Some(snapshot.key_name(operation.key)),
         LONG_VALUE_WIDTH,
     );
     match failure(operation) {

@@ -3,7 +3,7 @@
 use laggard_explain::sentences::Failure;
 use laggard_run::check::run_history::RunOperation;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{MitigationKind, Snapshot, VerdictKind};
+use laggard_view::{MaskedSnapshot, MitigationKind, VerdictKind};
 use ratatui::text::Span;
 
 #[derive(Clone)]
@@ -19,18 +19,18 @@ pub(crate) enum Tone {
 }
 
 impl LaneVerdict {
-    pub(crate) fn of(snapshot: &Snapshot, operation: &RunOperation) -> Option<Self> {
+    pub(crate) fn of(snapshot: &MaskedSnapshot, operation: &RunOperation) -> Option<Self> {
         Some(Self::new(&snapshot.verdict_on(operation)?.kind, snapshot))
     }
 
     /// A repair of one replica names it.
-    pub(crate) fn new(kind: &VerdictKind, snapshot: &Snapshot) -> Self {
+    pub(crate) fn new(kind: &VerdictKind, snapshot: &MaskedSnapshot) -> Self {
         let VerdictKind::Mitigation(mitigation) = kind else {
             return Self::alarm(kind.word());
         };
         let word = match (mitigation.kind, &mitigation.nodes[..]) {
             (MitigationKind::Repaired, [node]) => {
-                format!("{} {}", kind.word(), snapshot.view.replica_name(*node))
+                format!("{} {}", kind.word(), snapshot.replica_name(*node))
             }
             _ => kind.word().to_owned(),
         };

@@ -23,7 +23,7 @@ use laggard_sim::{
     action::{Command, SettingChange},
 };
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Measurements, Snapshot, sentences::level_label};
+use laggard_view::{MaskedSnapshot, Measurements, sentences::level_label};
 use ratatui::{
     layout::Size,
     text::{Line, Span},
@@ -106,7 +106,7 @@ impl Measure {
 }
 
 pub(crate) struct TimeChart<'a> {
-    snapshot: &'a Snapshot,
+    snapshot: &'a MaskedSnapshot,
     measured: Measurements<'a>,
     styles: Styles<'a>,
     /// False for a chart of the lag alone.
@@ -115,7 +115,7 @@ pub(crate) struct TimeChart<'a> {
 
 impl<'a> TimeChart<'a> {
     pub(crate) fn of_all(
-        snapshot: &'a Snapshot,
+        snapshot: &'a MaskedSnapshot,
         measured: Measurements<'a>,
         styles: Styles<'a>,
     ) -> Self {
@@ -128,7 +128,7 @@ impl<'a> TimeChart<'a> {
     }
 
     pub(super) fn of_lag(
-        snapshot: &'a Snapshot,
+        snapshot: &'a MaskedSnapshot,
         measured: Measurements<'a>,
         styles: Styles<'a>,
     ) -> Self {

@@ -128,7 +128,7 @@ fn lane_area(scene: Scene<'_>, lane: &Lane, columns: &Range<u16>) -> Rect {
 /// among them.
 fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
     let mut shown: Vec<Option<&Holding>> = vec![None; usize::from(width)];
-    let added = scene.snapshot.scenario.replicas.len()..scene.snapshot.view.replicas.len();
+    let added = scene.snapshot.scenario.replicas.len()..scene.snapshot.replicas().len();
     for node in &lane.nodes {
         let all = scene.chart.holdings_of(*node);
         let holdings = &all[..all.partition_point(|holding| scene.has_happened(holding.from))];

@@ -5,7 +5,7 @@ use laggard_run::{LoggedCommand, check::run_history::RunOperation};
 use laggard_sim::{OperationId, action::Command};
 use laggard_support::text_layout::cells;
 use laggard_term::theme::ColourRole;
-use laggard_view::{Highlight, Snapshot, replaces_label};
+use laggard_view::{Highlight, MaskedSnapshot, replaces_label};
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
@@ -33,7 +33,7 @@ pub(super) struct Named {
 }
 
 /// Returns the latest commands that are shown, oldest first.
-pub(super) fn latest(snapshot: &Snapshot) -> &[LoggedCommand] {
+pub(super) fn latest(snapshot: &MaskedSnapshot) -> &[LoggedCommand] {
     let commands = snapshot.shown_commands();
     &commands[commands.len().saturating_sub(MAX_COMMANDS)..]
 }
@@ -163,8 +163,7 @@ fn long_and_short(logged: &LoggedCommand, scene: Scene<'_>) -> (String, String) 
     let snapshot = scene.snapshot;
     let command = &logged.command;
     if let Some(operation) = operation_of(logged, snapshot) {
-        let key =
-            (operation.key != snapshot.focus.key).then(|| snapshot.view.key_name(operation.key));
+        let key = (operation.key != snapshot.key()).then(|| snapshot.key_name(operation.key));
         let width = usize::from(scene.layout.axis.width() / 4).max(LONG_VALUE_WIDTH);
         let text = outcome_text(operation, key, width);
         return match verdict_at_pin(operation, snapshot) {
@@ -174,11 +173,14 @@ fn long_and_short(logged: &LoggedCommand, scene: Scene<'_>) -> (String, String) 
     }
     (
         snapshot.command_label(logged).to_string(),
-        CommandWords::of(command, &snapshot.view.names).noun,
+        CommandWords::of(command, snapshot.names()).noun,
     )
 }
 
-fn operation_of<'a>(logged: &LoggedCommand, snapshot: &'a Snapshot) -> Option<&'a RunOperation> {
+fn operation_of<'a>(
+    logged: &LoggedCommand,
+    snapshot: &'a MaskedSnapshot,
+) -> Option<&'a RunOperation> {
     match logged.command {
         Command::Submit(_) => snapshot.operations.operation(logged.op),
         _ => None,
@@ -186,7 +188,7 @@ fn operation_of<'a>(logged: &LoggedCommand, snapshot: &'a Snapshot) -> Option<&'
 }
 
 /// A write is lost long after its pin, so that verdict stands on the ribbon where it happens.
-fn verdict_at_pin(operation: &RunOperation, snapshot: &Snapshot) -> Option<LaneVerdict> {
+fn verdict_at_pin(operation: &RunOperation, snapshot: &MaskedSnapshot) -> Option<LaneVerdict> {
     if operation.has_succeeded() && !operation.act.is_read() {
         return None;
     }

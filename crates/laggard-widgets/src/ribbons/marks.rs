@@ -189,7 +189,7 @@ fn losses(scene: Scene<'_>) -> Vec<RibbonMark> {
     let mut marks = Vec::new();
     for anomaly in anomalies.iter() {
         if anomaly.kind == AnomalyKind::LostWrite
-            && anomaly.key == snapshot.focus.key
+            && anomaly.key == snapshot.key()
             && !snapshot.is_by_workload(anomaly)
         {
             let write = anomaly.write.and_then(|write| snapshot.write(write));

@@ -2,7 +2,7 @@
 
 use laggard_sim::{KeyId, NodeId, RunPosition, SimTime};
 use laggard_term::theme::Styles;
-use laggard_view::{Snapshot, chart::KeyChart};
+use laggard_view::{MaskedSnapshot, chart::KeyChart};
 use ratatui::layout::{Position, Rect};
 
 use super::{axis::TimeAxis, rows::Rows};
@@ -48,7 +48,7 @@ impl RibbonsLayout {
 /// Everything that is needed to draw a part of the timeline.
 #[derive(Clone, Copy)]
 pub(super) struct Scene<'a> {
-    pub(super) snapshot: &'a Snapshot,
+    pub(super) snapshot: &'a MaskedSnapshot,
     pub(super) styles: Styles<'a>,
     pub(super) chart: &'a KeyChart,
     pub(super) layout: &'a RibbonsLayout,

@@ -11,7 +11,7 @@ use laggard_run::check::AnomalyKind;
 use laggard_sim::{RunPosition, SharedSort, SimTime, action::Command};
 use laggard_support::text_layout::cells;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{IncidentKind, Snapshot};
+use laggard_view::{IncidentKind, MaskedSnapshot};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -35,7 +35,7 @@ const MIN_TIME_COLUMNS: u16 = 10;
 /// The whole branch as one row, with its commands, its anomalies and the playhead.
 pub struct TimeRow<'a> {
     /// The run.
-    pub snapshot: &'a Snapshot,
+    pub snapshot: &'a MaskedSnapshot,
     /// The styles of the frame.
     pub styles: Styles<'a>,
 }
@@ -194,7 +194,7 @@ impl TimeRow<'_> {
     }
 
     fn draw_track(&self, layout: &TimeRowLayout, buffer: &mut Buffer) {
-        let playhead = self.snapshot.view.position;
+        let playhead = self.snapshot.position();
         let here = layout.playhead_column(playhead);
         let mut put = |column: u16, text: &str, role| {
             let style = Style::reset().patch(self.styles.style(role));
@@ -233,7 +233,7 @@ impl StatefulWidget for TimeRow<'_> {
         if track.is_empty() {
             return;
         }
-        let distance = short_duration(period.end.since(snapshot.view.position.time));
+        let distance = short_duration(period.end.since(snapshot.position().time));
         styles
             .span(format!("{distance} ago"), ColourRole::Title)
             .into_right_aligned_line()

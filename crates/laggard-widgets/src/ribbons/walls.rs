@@ -6,7 +6,7 @@ use std::ops::Range;
 use laggard_sim::{NodeId, net::PartitionShape};
 use laggard_support::text_layout::cells;
 use laggard_term::theme::ColourRole;
-use laggard_view::{Snapshot, chart::Cut};
+use laggard_view::{MaskedSnapshot, chart::Cut};
 use ratatui::layout::Position;
 
 use super::{
@@ -149,7 +149,7 @@ impl Wall<'_> {
 }
 
 /// Returns `oslo ↔ lima` for the cut of a link, and `None` for any other shape.
-pub(super) fn link_name(shape: &PartitionShape, snapshot: &Snapshot) -> Option<String> {
+pub(super) fn link_name(shape: &PartitionShape, snapshot: &MaskedSnapshot) -> Option<String> {
     let (from, arrow, to) = match *shape {
         PartitionShape::Link(from, to) => (from, '↔', to),
         PartitionShape::OneWay { from, to } => (from, '→', to),
@@ -157,7 +157,7 @@ pub(super) fn link_name(shape: &PartitionShape, snapshot: &Snapshot) -> Option<S
     };
     Some(format!(
         "{} {arrow} {}",
-        snapshot.view.names.node(from),
-        snapshot.view.names.node(to)
+        snapshot.names().node(from),
+        snapshot.names().node(to)
     ))
 }

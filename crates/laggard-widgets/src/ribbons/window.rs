@@ -2,7 +2,7 @@
 //! operations would then lie too close for their labels.
 
 use laggard_sim::{RunPosition, SharedSort, SimDuration, SimTime, action::Command};
-use laggard_view::{Snapshot, chart::KeyChart};
+use laggard_view::{MaskedSnapshot, chart::KeyChart};
 
 use super::{axis::TimeAxis, commands};
 
@@ -17,7 +17,7 @@ const STEP: usize = 4;
 
 /// Returns an axis of `width` columns for `chart` up to `end`.
 pub(super) fn axis(
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
     end: RunPosition,
     chart: &KeyChart,
     width: u16,
@@ -31,7 +31,7 @@ pub(super) fn axis(
         }
         busy.push(busy.last().map_or(SimTime::ZERO, |period| period.end)..last);
     } else if !snapshot.shows_future() && !snapshot.clock.is_idle {
-        let messages = snapshot.view.messages.iter();
+        let messages = snapshot.messages().iter();
         for copy in
             messages.filter(|message| message.carries.is_some() && !message.kind.is_gossip())
         {
@@ -56,7 +56,7 @@ pub(super) fn axis(
 }
 
 /// Returns the time of the oldest operation that has room, or `None` if all have.
-fn first_operation(snapshot: &Snapshot, width: u16) -> Option<SimTime> {
+fn first_operation(snapshot: &MaskedSnapshot, width: u16) -> Option<SimTime> {
     let commands = commands::latest(snapshot).iter();
     let submitted = commands.filter(|logged| matches!(logged.command, Command::Submit(_)));
     let times: Vec<_> = submitted.map(|logged| logged.position.time).collect();
@@ -66,5 +66,5 @@ fn first_operation(snapshot: &Snapshot, width: u16) -> Option<SimTime> {
         return None;
     }
     let first = *times.get(skipped)?;
-    (first <= snapshot.view.position.time).then_some(first)
+    (first <= snapshot.position().time).then_some(first)
 }

@@ -121,9 +121,8 @@ impl Ui {
 fn check_request(request: &SessionRequest, snapshot: &Snapshot) -> Check {
     use SessionRequest as Request;
     let timeline = snapshot.run();
-    let Snapshot {
-        session, script, ..
-    } = snapshot;
+    let session = &snapshot.session;
+    let script = &snapshot.script;
     match request {
         Request::Execute(..) | Request::Play | Request::Step | Request::RunThrough(_)
             if snapshot.program_failure().is_some() =>

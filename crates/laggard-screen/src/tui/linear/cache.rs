@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use laggard_explain::sentences::values_text;
-use laggard_view::{Snapshot, TraceProgress, TraceStep, TraceTarget};
+use laggard_view::{Maskable, Snapshot, TraceProgress, TraceStep, TraceTarget};
 
 /// Returns a line for each step, unless a question hides them.
 pub(crate) fn cache_steps(snapshot: &Snapshot) -> Vec<String> {
@@ -22,7 +22,7 @@ fn describe_step(step: &TraceStep, snapshot: &Snapshot) -> String {
         .map_or("the watcher", |client| names.client(client));
     let mut line = format!("  Step {}, {client}: {}", step.number, step.words());
     // Writing to a String cannot fail.
-    if let Some(value) = &step.value {
+    if let Some(Maskable::Shown(value)) = &step.value {
         let _ = write!(line, " {}", values_text(value));
     }
     if let TraceTarget::Store(Some(node)) = step.target {

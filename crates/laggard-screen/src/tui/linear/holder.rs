@@ -2,7 +2,7 @@
 
 use laggard_sim::{CacheId, NodeId, action::Membership};
 use laggard_support::text::{capitalize, join, pluralize};
-use laggard_view::{OutdatedEntry, ReplicaFreshness, Snapshot};
+use laggard_view::{Maskable, OutdatedEntry, ReplicaFreshness, Snapshot};
 use laggard_widgets::{
     members::{is_future_owner, membership_words},
     outage_label::OutageLabel,
@@ -27,24 +27,21 @@ struct Clause {
 
 impl Holder {
     pub(crate) fn of_replica(node: NodeId, snapshot: &Snapshot) -> Self {
-        let replica = snapshot.view.replica(node);
+        let replica = snapshot.replica(node);
         let mut holder = Self::named(replica.name.to_string());
         if snapshot.is_gone(node) {
             holder.does("has left the cluster");
             return holder;
         }
-        let key = snapshot.focus.key.index();
-        let owns = replica.owns[key];
+        let key = snapshot.focus.key;
+        let owns = replica.owns[key.index()];
         let is_future_owner = is_future_owner(snapshot, node);
-        let contents = describe_contents(&replica.held[key], &snapshot.view.names);
-        if snapshot.hidden_replica() == Some(node) {
-            holder.is("hidden until you answer", "");
-        } else if owns || is_future_owner {
-            holder.does(contents);
-        } else if replica.held[key].is_empty() {
-            holder.does("keeps no copy");
-        } else {
-            holder.does(contents + ", but does not own the key");
+        let contents = |held| describe_contents(held, &snapshot.view.names);
+        match snapshot.held(node, key) {
+            None => holder.is("hidden until you answer", ""),
+            Some(held) if owns || is_future_owner => holder.does(contents(held)),
+            Some(held) if held.is_empty() => holder.does("keeps no copy"),
+            Some(held) => holder.does(contents(held) + ", but does not own the key"),
         }
         if let Some(status) = snapshot.program_status(node) {
             let status = format!("status \"{status}\"");
@@ -67,7 +64,7 @@ impl Holder {
         }
         if is_future_owner {
             holder.does("takes writes but no reads yet");
-        } else if owns && !replica.will_own[key] {
+        } else if owns && !replica.will_own[key.index()] {
             holder.does("hands the key over");
         }
         let change = match replica.membership {
@@ -97,12 +94,16 @@ impl Holder {
 
     fn of_cache(cache: CacheId, snapshot: &Snapshot) -> Self {
         let mut holder = Self::named(capitalize(&snapshot.cache_text(cache)));
-        if snapshot.hidden_cache() == Some(cache) {
-            holder.is("hidden until you answer", "");
-            return holder;
-        }
+        let entry = match snapshot.cache_entry(cache) {
+            Some(Maskable::Hidden) => {
+                holder.is("hidden until you answer", "");
+                return holder;
+            }
+            Some(Maskable::Shown(entry)) => Some(entry),
+            None => None,
+        };
         let (view, key) = (&snapshot.view, snapshot.focus.key);
-        let entry = view.cache_entry(cache, key);
+
         match entry {
             Some(entry) => holder.does(describe_contents(&entry.value, &view.names)),
             None => holder.does("has no entry"),

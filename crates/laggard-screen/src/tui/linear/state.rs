@@ -223,20 +223,18 @@ pub(crate) fn cut_sentences(snapshot: &Snapshot) -> Vec<String> {
 
 /// Returns a sentence such as `At 3s: CONVERGED on color: 1 value over 3 replicas, 0 in flight.`
 fn describe_convergence(snapshot: &Snapshot) -> String {
-    let convergence = &snapshot.focus.convergence;
     let past = if snapshot.playhead.is_in_past() {
         ", in the past"
     } else {
         ""
     };
-    // Whether the replicas agree would tell what the covered one holds.
-    if snapshot.hidden_replica().is_some() {
+    let Some(convergence) = snapshot.shown_convergence() else {
         let key = snapshot.view.key_name(snapshot.focus.key);
         return format!(
             "At {}{past}: a question on {key}.",
             snapshot.view.position.time
         );
-    }
+    };
     let values = count_values(convergence.groups.iter().map(|(held, _)| held));
     format!(
         "At {}{past}: {} on {}: {} over {}, {} in flight.",

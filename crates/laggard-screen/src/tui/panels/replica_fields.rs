@@ -83,8 +83,9 @@ pub(crate) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
     let node = ui.selection.replica;
     let view = snapshot.view.replica(node);
     let mut fields = Fields::default();
-    if let Some(outage) = OutageLabel::of_replica(view) {
-        let text = format!("{}; {}", outage.large, describe_messages(view));
+    let replica = snapshot.replica(node);
+    if let Some(outage) = OutageLabel::of_replica(replica) {
+        let text = format!("{}; {}", outage.large, describe_messages(replica));
         fields.add_trouble("status", &text);
     }
     if let Some(word) = membership_words(snapshot, node).first() {
@@ -128,9 +129,6 @@ pub(crate) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
 
 /// Adds the failure, the data and the latest output of the replica's program, if it has one.
 fn add_program(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
-    let Some(program) = &snapshot.view.replica(node).program else {
-        return;
-    };
     if let Some(failure) = snapshot.program_failure()
         && failure.node == node
     {
@@ -139,9 +137,12 @@ fn add_program(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
             fields.add("", &line.source);
         }
     }
-    if snapshot.hidden_replica() == Some(node) {
+    let Some(program) = snapshot
+        .shown_replica(node)
+        .and_then(|it| it.program.as_ref())
+    else {
         return;
-    }
+    };
     let state = match program.state.as_deref() {
         None => "none, because the program is not running",
         Some("") => "empty",
@@ -163,11 +164,10 @@ fn add_program(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
 
 /// Adds each version with its timestamp and its origin, and the version vector.
 fn add_contents(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
-    if snapshot.hidden_replica() == Some(node) {
+    let Some(held) = snapshot.held(node, snapshot.focus.key) else {
         fields.add("value", "?");
         return;
-    }
-    let held = &snapshot.view.replica(node).held[snapshot.focus.key.index()];
+    };
     let name = if held.all_versions().len() > 1 {
         "sibling"
     } else {
@@ -681,10 +681,9 @@ pub(crate) fn copy_selected_replica(ui: &Ui, snapshot: &Snapshot) -> Effect {
         };
     }
 
-    let view = snapshot.view.replica(node);
+    let view = snapshot.replica(node);
     let mut parts = vec![format!("{} {name}", node.index() + 1)];
-    if snapshot.hidden_replica() != Some(node) {
-        let held = &view.held[snapshot.focus.key.index()];
+    if let Some(held) = snapshot.held(node, snapshot.focus.key) {
         parts.push(values_text(held));
         parts.extend(
             held.versions()

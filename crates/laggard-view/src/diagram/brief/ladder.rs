@@ -159,7 +159,9 @@ pub(super) fn fit(
                 {
                     break;
                 }
-                (shown, ladder, spared) = (more, attempt, kept);
+                shown = more;
+                ladder = attempt;
+                spared = kept;
             }
         }
     }

@@ -13,7 +13,7 @@
 use laggard_sim::{CacheId, ClientId, cache::CacheUse};
 use laggard_support::{text::join, text_layout::cells};
 use laggard_term::theme::ColourRole;
-use laggard_view::{MAX_STEPS_OF_SEVERAL, Snapshot};
+use laggard_view::{MAX_STEPS_OF_SEVERAL, MaskedSnapshot};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint::Length, Position, Rect},
@@ -154,8 +154,8 @@ impl CacheAndStore<'_> {
 }
 
 /// Returns the names of the clients whose requests go through `cache`.
-fn users_of(cache: CacheId, snapshot: &Snapshot) -> String {
-    let clients = snapshot.view.clients.iter().enumerate();
+fn users_of(cache: CacheId, snapshot: &MaskedSnapshot) -> String {
+    let clients = snapshot.clients().iter().enumerate();
     let users = clients.filter(|(_, client)| client.policy.cache == CacheUse::Through(cache));
     join(
         users.map(|(index, _)| snapshot.client_name(ClientId::at(index))),

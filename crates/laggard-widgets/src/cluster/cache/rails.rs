@@ -231,7 +231,7 @@ impl Rails<'_> {
         let TraceProgress::InFlight { sent, arrives, .. } = step.progress else {
             return 0;
         };
-        let now = self.scene.snapshot.view.position.time;
+        let now = self.scene.snapshot.position().time;
         let total = arrives.since(sent).as_nanos().max(1);
         let elapsed = now.since(sent).as_nanos().min(total);
         let covered = u128::from(distance) * u128::from(elapsed) / u128::from(total);

@@ -3,7 +3,7 @@
 use laggard_sim::data::KeyState;
 use laggard_support::text::clip;
 use laggard_term::theme::ColourRole;
-use laggard_view::{Snapshot, TraceSide, TraceStep, TraceTarget};
+use laggard_view::{Maskable, MaskedSnapshot, TraceSide, TraceStep, TraceTarget};
 use ratatui::text::{Line, Span};
 
 use crate::cluster::{canvas::first_fitting, key_view::colour_of, scene::Scene};
@@ -22,7 +22,7 @@ pub(super) struct StepLabel<'a> {
 
 /// Returns the name of the client that stands above the steps of a side.
 pub(super) fn head_name(
-    snapshot: &Snapshot,
+    snapshot: &MaskedSnapshot,
     steps: &[TraceStep],
     side: TraceSide,
 ) -> Option<String> {
@@ -52,7 +52,7 @@ impl<'a> StepLabel<'a> {
     }
 
     pub(super) fn with_replica(mut self) -> Self {
-        self.names_replica = self.scene.snapshot.view.replicas.len() > 1;
+        self.names_replica = self.scene.snapshot.replicas().len() > 1;
         self
     }
 
@@ -125,7 +125,7 @@ impl<'a> StepLabel<'a> {
         if let TraceTarget::Store(Some(node)) = self.step.target
             && self.names_replica
         {
-            let name = clip(snapshot.view.replica_name(node), MAX_NAME_WIDTH, "…");
+            let name = clip(snapshot.replica_name(node), MAX_NAME_WIDTH, "…");
             words = format!("{words} at {name}");
         }
         words
@@ -136,11 +136,8 @@ impl<'a> StepLabel<'a> {
         let styles = self.scene.styles;
         match &self.step.value {
             None => Vec::new(),
-            // A hit, a fill and a set would all tell what the covered cache holds.
-            Some(_) if self.scene.focus().snapshot.hidden_cache() == Some(self.step.cache) => {
-                vec![styles.grey_chip("?")]
-            }
-            Some(value) => value_chips(self.scene, value),
+            Some(Maskable::Hidden) => vec![styles.grey_chip("?")],
+            Some(Maskable::Shown(value)) => value_chips(self.scene, value),
         }
     }
 }
@@ -156,7 +153,7 @@ fn value_chips(scene: &Scene<'_>, held: &KeyState) -> Vec<Span<'static>> {
     let labels = &scene.focus().labels;
     let text = labels.short(&version.value, MAX_VALUE_WIDTH);
     let mut forms = vec![text.clone()];
-    if !scene.snapshot.view.settings.is_crdt(version.key) {
+    if !scene.snapshot.settings().is_crdt(version.key) {
         forms.insert(0, format!("{text} v{}", version.number));
         forms.push(format!("v{}", version.number));
     }

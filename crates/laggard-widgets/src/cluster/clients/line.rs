@@ -7,7 +7,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Highlight, Snapshot};
+use laggard_view::{Highlight, MaskedSnapshot};
 use ratatui::text::{Line, Span};
 
 use super::words::{Detail, OperationWords};
@@ -45,7 +45,7 @@ impl ClientLine {
     pub(super) fn idle(
         client: ClientId,
         node: NodeId,
-        snapshot: &Snapshot,
+        snapshot: &MaskedSnapshot,
         styles: Styles<'_>,
     ) -> Self {
         let name = clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…");
@@ -167,8 +167,8 @@ pub(in crate::cluster) fn is_balanced(client: &ClientView) -> bool {
 
 /// Returns true if a load balancer chose the replica. A command that names a replica bypasses the
 /// balancer.
-fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool {
-    let client = snapshot.view.clients.get(operation.client.index());
+fn went_through_balancer(snapshot: &MaskedSnapshot, operation: &RunOperation) -> bool {
+    let client = snapshot.clients().get(operation.client.index());
     if !client.is_some_and(is_balanced) {
         return false;
     }

@@ -1,6 +1,6 @@
 //! Puts one operation into words, at several levels of detail.
 
-use laggard_explain::sentences::{Failure, is_second_person, short_duration};
+use laggard_explain::sentences::{Failure, is_second_person};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     NodeId, OperationOutcome,
@@ -17,6 +17,7 @@ use crate::cluster::{
     acting_client::MAX_NAME_WIDTH,
     key_view::{KeyView, colour_of, short_version},
 };
+use crate::waiting_time::waiting_time;
 
 /// At most this many siblings of an answer get a chip.
 const MAX_ANSWER_CHIPS: usize = 2;
@@ -64,12 +65,6 @@ pub(in crate::cluster) fn verb_and_value(
     line
 }
 
-/// Returns how long a client waited for an answer that did not come at once: `· took 280 ms`.
-pub(crate) fn waiting_time(operation: &RunOperation) -> Option<String> {
-    let waited = operation.returned?.time().since(operation.invoked.time());
-    (waited.as_nanos() > 0).then(|| format!("· took {}", short_duration(waited)))
-}
-
 /// A piece of text about the outcome of an operation.
 struct OutcomeWord {
     text: String,
@@ -110,7 +105,7 @@ impl<'a> OperationWords<'a> {
             operation,
             node,
             styles,
-            lost: snapshot.recent.lost_message(operation),
+            lost: snapshot.lost_message(operation),
             verdict: snapshot.verdict_on(operation).map(|verdict| verdict.kind),
         }
     }
@@ -356,7 +351,7 @@ impl<'a> OperationWords<'a> {
         if snapshot.replica_of_operation(self.operation) == Some(self.node) {
             return format!("× {noun} lost,");
         }
-        let replica = clip(snapshot.view.replica_name(self.node), MAX_NAME_WIDTH, "…");
+        let replica = clip(snapshot.replica_name(self.node), MAX_NAME_WIDTH, "…");
         match message {
             ClientMessage::Request => format!("× request to {replica} lost,"),
             ClientMessage::Answer => format!("× answer of {replica} lost,"),
@@ -415,7 +410,7 @@ impl<'a> OperationWords<'a> {
             return None;
         }
         let key = match (attempts.has_key, attempts.recognised_by) {
-            _ if self.view.snapshot.recent.was_read_back(self.operation) => "read back",
+            _ if self.view.snapshot.was_read_back(self.operation) => "read back",
             (false, _) => "no key",
             (true, Some(_)) => "key known",
             (true, None) => "same key",
@@ -426,8 +421,8 @@ impl<'a> OperationWords<'a> {
     /// Points out a read that asked one replica although the level in the header requires more.
     fn lower_level(&self) -> Option<String> {
         let snapshot = &self.view.snapshot;
-        let settings = &snapshot.view.settings;
-        let usual = settings.block_for(settings.read_level, snapshot.view.zone_of(self.node));
+        let settings = snapshot.settings();
+        let usual = settings.block_for(settings.read_level, snapshot.zone_of(self.node));
         let asked_one = self.operation.act.is_read() && self.operation.required == 1;
         let is_shown = self.has_succeeded() && settings.protocol.has_no_leader();
         (is_shown && asked_one && usual.count > 1).then(|| "asked 1".to_owned())
@@ -437,7 +432,7 @@ impl<'a> OperationWords<'a> {
     /// operation.
     fn token(&self) -> Option<String> {
         let snapshot = &self.view.snapshot;
-        let client = snapshot.view.clients.get(self.operation.client.index())?;
+        let client = snapshot.clients().get(self.operation.client.index())?;
         if client.policy.guarantees.is_empty() {
             return None;
         }

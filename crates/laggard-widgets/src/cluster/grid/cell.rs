@@ -120,7 +120,10 @@ impl Cells<'_> {
         let view = self.scene.focus();
         let answers_reads =
             view.snapshot.is_owner(node) && !self.scene.snapshot.waits_for_copy(node);
-        if answers_reads && self.scene.views.len() == 1 && view.held(node).versions().len() < 2 {
+        if answers_reads
+            && self.scene.views.len() == 1
+            && view.held(node).is_none_or(|held| held.versions().len() < 2)
+        {
             self.fill(node)
         } else {
             Style::new()
@@ -129,7 +132,7 @@ impl Cells<'_> {
 
     /// Returns a replica's name, after the digit that selects it.
     fn name(&self, node: NodeId) -> String {
-        let name = self.scene.snapshot.view.replica_name(node);
+        let name = self.scene.snapshot.replica_name(node);
         let number = (node.index() + 1).to_string();
         if self.scene.shows_digits() && !name.ends_with(&number) {
             format!("{number} {name}")
@@ -141,7 +144,7 @@ impl Cells<'_> {
     /// Divides the columns of a running replica's cell among the colours of its siblings.
     fn draw_siblings(&self, node: NodeId, area: Rect, buffer: &mut Buffer) {
         let group = self.value_groups.group_of(node);
-        if !group.siblings.is_empty() && self.scene.snapshot.view.is_up(node) {
+        if !group.siblings.is_empty() && self.scene.snapshot.is_up(node) {
             for (column, fill) in group.column_fills(area, self.scene.styles) {
                 buffer.set_style(column, fill);
             }
@@ -154,14 +157,14 @@ impl Cells<'_> {
         let label = &self.value_groups.group_of(node).label;
         let first_row = Rect { height: 1, ..area };
         if area.height == 1 && area.width >= MIN_WIDTH_FOR_NAME {
-            let text = format!("{label} {}", self.scene.snapshot.view.replica_name(node));
+            let text = format!("{label} {}", self.scene.snapshot.replica_name(node));
             return self.draw_row(node, &text, first_row, buffer);
         }
         if area.height == 1 {
             return self.draw_row(node, label, first_row, buffer);
         }
         let room = usize::from(area.width) - 1;
-        let name = format!(" {}", clip_replica(&self.scene.snapshot.view, node, room));
+        let name = format!(" {}", clip_replica(self.scene.snapshot, node, room));
         if let Some(style) = ReplicaMark::of_verdict(self.scene, node).and_then(|mark| mark.style) {
             buffer.set_style(first_row, style);
         }
@@ -220,7 +223,7 @@ impl Cells<'_> {
     /// Returns the marks of a replica, the most important first.
     fn marks(&self, node: NodeId, width: usize) -> Vec<ReplicaMark> {
         let snapshot = self.scene.snapshot;
-        let replica = snapshot.view.replica(node);
+        let replica = snapshot.replica(node);
         let styles = self.scene.styles;
         let mark = |forms: &[&str], role: Option<_>| {
             ReplicaMark::new(forms, role.map(|role| styles.style(role)))
@@ -231,7 +234,7 @@ impl Cells<'_> {
             marks.extend(ReplicaMark::of_verdict(self.scene, node));
         }
         if let Some(outage) = OutageLabel::of_replica(replica)
-            && !(snapshot.view.is_up(node) && snapshot.waits_for_copy(node))
+            && !(snapshot.is_up(node) && snapshot.waits_for_copy(node))
         {
             let is_frozen = replica.status == NodeStatus::Frozen;
             let sign = if is_frozen { "z" } else { "×" };

@@ -50,7 +50,7 @@ pub(super) fn draw(
 ) {
     let styles = scene.styles;
     let flights = next_flights(scene);
-    let now = scene.snapshot.view.position.time;
+    let now = scene.snapshot.position().time;
     let wall_rows = row_if(scene.has_walls());
     for cell in &square.cells {
         let [node] = cell.nodes[..] else {
@@ -60,7 +60,7 @@ pub(super) fn draw(
         let below = Rect::new(area.x, area.bottom(), area.width, 1);
         let has_row = square.gap.height > wall_rows && below.y < square.area.bottom();
         let has_lip = has_row && !is_card(area) && styles.has_half_blocks();
-        if has_lip && scene.snapshot.view.is_up(node) {
+        if has_lip && scene.snapshot.is_up(node) {
             let group = value_groups.group_of(node);
             for (column, fill) in group.column_fills(below, styles) {
                 fill_with(
@@ -108,10 +108,10 @@ pub(super) fn draw(
 
 /// Returns the message that each replica shows.
 fn next_flights<'a>(scene: &Scene<'a>) -> Vec<Option<Flight<'a>>> {
-    let view = &scene.snapshot.view;
-    let mut flights: Vec<Option<Flight<'a>>> = vec![None; view.replicas.len()];
-    let waiting: BTreeSet<NodeId> = view.open.iter().map(|(_, node)| *node).collect();
-    for message in &view.messages {
+    let snapshot = scene.snapshot;
+    let mut flights: Vec<Option<Flight<'a>>> = vec![None; snapshot.replicas().len()];
+    let waiting: BTreeSet<NodeId> = snapshot.open().iter().map(|(_, node)| *node).collect();
+    for message in snapshot.messages() {
         // A message that its link will lose does not say whether it is also cut off.
         let is_cut_off = message.is_blocked()
             || (message.is_lost() && scene.snapshot.blocks(message.from, message.to));
@@ -128,9 +128,7 @@ fn next_flights<'a>(scene: &Scene<'a>) -> Vec<Option<Flight<'a>>> {
             *shown = Some(flight);
         }
     }
-    if let Some(hidden) = scene.snapshot.hidden_replica() {
-        flights[hidden.index()] = None;
-    }
+
     flights
 }
 
@@ -143,19 +141,21 @@ fn purpose_of(
 ) -> Option<(NodeId, Purpose)> {
     use MessageKind::{HintAck, Read, ReadReply, RegionAck, RepairAck, StreamAck, WriteAck};
     let snapshot = scene.snapshot;
+    let view = scene.focus();
+    // The messages of a hidden replica would tell what it holds.
+    let shown = |node| view.held(node).map(|_| node);
     let waits = |node| waiting.contains(&node);
     match message.kind {
-        Read => waits(message.from).then_some((message.to, Purpose::Request)),
+        Read => waits(message.from).then_some((shown(message.to)?, Purpose::Request)),
         WriteAck | ReadReply | StreamAck => {
-            waits(message.to).then_some((message.from, Purpose::Answer))
+            waits(message.to).then_some((shown(message.from)?, Purpose::Answer))
         }
         HintAck | RepairAck | RegionAck => None,
         _ => {
-            let view = scene.focus();
             let version = snapshot.version(message.carries?)?;
-            let conflicts = snapshot.view.settings.conflict_resolution(view.key());
+            let conflicts = snapshot.settings().conflict_resolution(view.key());
             let is_new =
-                version.key == view.key() && !view.held(message.to).reflects(version, conflicts);
+                version.key == view.key() && !view.held(message.to)?.reflects(version, conflicts);
             is_new.then_some((message.to, Purpose::Copy))
         }
     }

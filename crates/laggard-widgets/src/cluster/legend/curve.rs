@@ -3,7 +3,7 @@
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{SimDuration, action::WritePropagation};
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Snapshot, drawings::Spread};
+use laggard_view::{MaskedSnapshot, drawings::Spread};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -29,7 +29,7 @@ pub(super) struct SpreadCurve<'a> {
 }
 
 impl<'a> SpreadCurve<'a> {
-    pub(super) fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
+    pub(super) fn of(snapshot: &MaskedSnapshot, styles: Styles<'a>) -> Option<Self> {
         let Spread {
             version,
             origin,
@@ -46,7 +46,7 @@ impl<'a> SpreadCurve<'a> {
         // seldom has to grow.
         let owners = snapshot.node_ids().filter(|node| snapshot.is_owner(*node));
         let latencies = owners.map(|node| snapshot.network().typical(origin, node));
-        let hops = match snapshot.view.settings.propagation {
+        let hops = match snapshot.settings().propagation {
             WritePropagation::Gossip => GOSSIP_HOPS,
             WritePropagation::Direct => 1,
         };

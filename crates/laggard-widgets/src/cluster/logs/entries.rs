@@ -7,7 +7,7 @@ use laggard_sim::{
 };
 use laggard_support::text::{clip, pluralize};
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 use unicode_width::UnicodeWidthStr;
 
 use super::log_strip::{Entry, EntryContent, EntryRow, KeyNames, LABEL, LogStrip, MAX_VALUE_WIDTH};
@@ -17,7 +17,7 @@ use crate::cluster::labels::ValueLabels;
 pub(super) struct ShownKeys(Vec<(KeyId, ValueLabels)>);
 
 impl ShownKeys {
-    pub(super) fn new(snapshot: &Snapshot, keys: impl IntoIterator<Item = KeyId>) -> Self {
+    pub(super) fn new(snapshot: &MaskedSnapshot, keys: impl IntoIterator<Item = KeyId>) -> Self {
         let labelled = |key| (key, ValueLabels::of(snapshot, key));
         Self(keys.into_iter().map(labelled).collect())
     }
@@ -32,7 +32,7 @@ impl ShownKeys {
 /// Makes the chips of log entries.
 #[derive(Clone, Copy)]
 pub(super) struct EntryChips<'a> {
-    pub(super) snapshot: &'a Snapshot,
+    pub(super) snapshot: &'a MaskedSnapshot,
     pub(super) styles: Styles<'a>,
     pub(super) keys: &'a ShownKeys,
 }
@@ -86,7 +86,7 @@ impl EntryChips<'_> {
         let version = &entry.version;
         let content = match self.keys.text_of(version) {
             Some(text) if self.keys.0.len() > 1 => {
-                let key = self.snapshot.view.key_name(version.key);
+                let key = self.snapshot.key_name(version.key);
                 EntryContent::Value {
                     colour: version.value.to_string(),
                     text: format!("{key}={text}"),
@@ -98,7 +98,7 @@ impl EntryChips<'_> {
                 colour: version.value.to_string(),
                 text,
             },
-            None => EntryContent::OtherKey(self.snapshot.view.key_name(version.key).to_owned()),
+            None => EntryContent::OtherKey(self.snapshot.key_name(version.key).to_owned()),
         };
         Entry {
             number: entry.number,

@@ -13,7 +13,7 @@ use laggard_sim::{
 };
 use laggard_support::text::pluralize;
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{Belief, Snapshot, SqlStatus};
+use laggard_view::{Belief, MaskedSnapshot, SqlStatus};
 use ratatui::text::{Line, Span};
 
 /// One note in several forms, the longest first. An empty list means that there is nothing to note.
@@ -30,10 +30,10 @@ pub(super) struct Token {
 impl Token {
     /// Returns the session token of the client that made the latest operation, or `None` if that
     /// client's reads do not use a token.
-    pub(super) fn of_latest_client(snapshot: &Snapshot) -> Option<Self> {
+    pub(super) fn of_latest_client(snapshot: &MaskedSnapshot) -> Option<Self> {
         let operation = snapshot.operations.operations.last()?;
-        let client = snapshot.view.clients.get(operation.client.index())?;
-        let settings = &snapshot.view.settings;
+        let client = snapshot.clients().get(operation.client.index())?;
+        let settings = snapshot.settings();
         let session = ConsistencyLevel::Fresh(ReadConsistency::Session);
         let has_token = client.policy.mechanism == SessionMechanism::Token;
         let promises = |guarantee| {
@@ -67,10 +67,9 @@ impl Token {
 /// Writes the notes of one replica.
 #[derive(Clone, Copy)]
 pub(super) struct Notes<'a> {
-    pub(super) snapshot: &'a Snapshot,
+    pub(super) snapshot: &'a MaskedSnapshot,
     pub(super) styles: Styles<'a>,
     pub(super) node: NodeId,
-    pub(super) log: &'a LogView,
 }
 
 impl<'a> Notes<'a> {
@@ -94,7 +93,7 @@ impl<'a> Notes<'a> {
     }
 
     /// Says why the first entry in brackets is not applied yet.
-    pub(super) fn backlog(self) -> Note {
+    pub(super) fn backlog(self, log: &LogView) -> Note {
         let Some(sql) = SqlStatus::of(self.node, self.snapshot) else {
             return Note::new();
         };
@@ -107,15 +106,15 @@ impl<'a> Notes<'a> {
             return self.plain([commits, "waits".to_owned()], ColourRole::Text);
         }
 
-        let Some(at) = self.log.applies_next_at else {
+        let Some(at) = log.applies_next_at else {
             return Note::new();
         };
 
-        let delay = short_duration(at.since(self.snapshot.view.position.time));
+        let delay = short_duration(at.since(self.snapshot.position().time));
         let starts = ["applies the next in ", "applies in ", "in "];
         let starts = starts
             .into_iter()
-            .skip((self.log.length == self.log.applied + 1).into());
+            .skip((log.length == log.applied + 1).into());
         starts
             .map(|start| self.form(start, &delay, ColourRole::Text))
             .collect()
@@ -123,7 +122,7 @@ impl<'a> Notes<'a> {
 
     /// Counts the messages that wait until a frozen replica thaws.
     pub(super) fn inbox(self) -> Note {
-        let waiting = self.snapshot.view.replica(self.node).inbox as u64;
+        let waiting = self.snapshot.replica(self.node).inbox as u64;
         if waiting == 0 {
             return Note::new();
         }
@@ -143,22 +142,21 @@ impl<'a> Notes<'a> {
     }
 
     /// Returns the next message in flight that would add to this log.
-    fn next_message(self) -> Option<&'a MessageView> {
+    fn next_message(self, log: &LogView) -> Option<&'a MessageView> {
         self.snapshot
-            .view
-            .messages
+            .messages()
             .iter()
-            .filter(|message| message.to == self.node && self.adds_to_log(message))
+            .filter(|message| message.to == self.node && self.adds_to_log(log, message))
             .filter(|message| !self.snapshot.is_severed(message))
             .min_by_key(|message| message.arrives)
     }
 
-    fn adds_to_log(self, message: &MessageView) -> bool {
+    fn adds_to_log(self, log: &LogView, message: &MessageView) -> bool {
         let is_from_upstream = self.snapshot.upstream(self.node) == Some(message.from);
         match message.kind {
             MessageKind::FullResync => is_from_upstream,
             MessageKind::Stream | MessageKind::PartialResync => {
-                is_from_upstream && message.carries.is_some_and(|write| self.is_new(write))
+                is_from_upstream && message.carries.is_some_and(|write| self.is_new(log, write))
             }
             // A write from another region counts as arriving even if it loses against a local one.
             MessageKind::RegionWrites => message.carries.is_some(),
@@ -167,21 +165,21 @@ impl<'a> Notes<'a> {
     }
 
     /// Returns true if the replica has neither logged nor applied `write`.
-    fn is_new(self, write: WriteId) -> bool {
-        let mut entries = self.log.entries.iter();
+    fn is_new(self, log: &LogView, write: WriteId) -> bool {
+        let mut entries = log.entries.iter();
         entries.all(|entry| entry.version.id != write) && self.snapshot.lacks(self.node, write)
     }
 
     /// Shows the lag that monitoring reports for a stale standby. The figure is worth seeing
     /// because it is often wrong.
-    pub(super) fn reported_lag(self) -> Note {
+    pub(super) fn reported_lag(self, log: &LogView) -> Note {
         let Some(sql) = SqlStatus::of(self.node, self.snapshot) else {
             return Note::new();
         };
         let is_coming = self
-            .next_message()
+            .next_message(log)
             .is_some_and(|message| message.blocked_by.is_none());
-        if !self.snapshot.focus.convergence.is_stale(self.node) || sql.is_applying() || is_coming {
+        if !self.snapshot.is_stale(self.node) || sql.is_applying() || is_coming {
             return Note::new();
         }
         self.plain(sql.monitored_lag_forms(), ColourRole::Dim)
@@ -189,7 +187,7 @@ impl<'a> Notes<'a> {
 
     /// Says what the Sentinel or the Patroni on this host believes.
     pub(super) fn monitor(self) -> Note {
-        if self.snapshot.view.replica(self.node).status == NodeStatus::Crashed {
+        if self.snapshot.replica(self.node).status == NodeStatus::Crashed {
             return Note::new();
         }
         match SqlStatus::of(self.node, self.snapshot) {
@@ -202,7 +200,7 @@ impl<'a> Notes<'a> {
         let Some((primary, belief)) = self.snapshot.sentinel_belief(self.node) else {
             return Note::new();
         };
-        let name = self.snapshot.view.replica_name(primary);
+        let name = self.snapshot.replica_name(primary);
         let belief = match belief {
             Belief::Down => self.styles.span(" down", ColourRole::Trouble),
             Belief::Leads => self.styles.span(" leads", ColourRole::Text),
@@ -253,10 +251,10 @@ impl<'a> Notes<'a> {
         };
         let status = SqlStatus::of(self.node, self.snapshot).and_then(|sql| sql.view.patroni);
         let may_renew = matches!(status, Some(PatroniStatus::Leader | PatroniStatus::Member));
-        if holder != self.node || (may_renew && self.snapshot.view.is_up(self.node)) {
+        if holder != self.node || (may_renew && self.snapshot.is_up(self.node)) {
             return Note::new();
         }
-        let left = short_duration(expires.since(self.snapshot.view.position.time));
+        let left = short_duration(expires.since(self.snapshot.position().time));
         ["its lock ends in ", "lock: "]
             .map(|start| self.form(start, &left, ColourRole::Text))
             .into()

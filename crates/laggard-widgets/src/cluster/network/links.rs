@@ -2,7 +2,7 @@
 
 use laggard_explain::sentences::LatencyRange;
 use laggard_sim::{LinkCut, NodeId, Probability, SimDuration, ZoneId, protocol::ReplicaRole};
-use laggard_view::Snapshot;
+use laggard_view::MaskedSnapshot;
 
 use crate::cluster::scene::Scene;
 
@@ -103,7 +103,7 @@ impl Link {
         let loss = [(one, other), (other, one)]
             .map(|(from, to)| network.profile(from, to).loss)
             .into_iter()
-            .find(|loss| !loss.is_never() && snapshot.view.links.loss.is_none());
+            .find(|loss| !loss.is_never() && snapshot.links().loss.is_none());
         let distinction = if was_changed(snapshot, ends) {
             Distinction::Changed
         } else if there != back || loss.is_some() {
@@ -111,7 +111,7 @@ impl Link {
         } else {
             Distinction::Ordinary
         };
-        let mut zones = ends.map(|node| snapshot.view.zone_of(node));
+        let mut zones = ends.map(|node| snapshot.zone_of(node));
         zones.sort_unstable();
         let mut link = Self {
             zones,
@@ -175,7 +175,7 @@ impl Link {
 }
 
 fn state(scene: &Scene<'_>, [one, other]: [NodeId; 2]) -> LinkState {
-    match scene.snapshot.view.link_cut(one, other) {
+    match scene.snapshot.link_cut(one, other) {
         LinkCut::Incoming => LinkState::OneWay { from: one },
         LinkCut::Outgoing => LinkState::OneWay { from: other },
         LinkCut::Both => LinkState::Cut,
@@ -184,15 +184,15 @@ fn state(scene: &Scene<'_>, [one, other]: [NodeId; 2]) -> LinkState {
     }
 }
 
-fn was_changed(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> bool {
+fn was_changed(snapshot: &MaskedSnapshot, [one, other]: [NodeId; 2]) -> bool {
     let scenario = &snapshot.scenario;
     let now = snapshot.network();
-    snapshot.view.links.delay.is_none()
+    snapshot.links().delay.is_none()
         && other.index() < scenario.replicas.len()
         && scenario.network.profile(one, other).delay != now.profile(one, other).delay
 }
 
-fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
+fn purpose(snapshot: &MaskedSnapshot, [one, other]: [NodeId; 2]) -> Purpose {
     let directions = [(one, other), (other, one)];
     for (source, follower) in directions {
         if snapshot.upstream(follower) == Some(source) {
@@ -200,9 +200,8 @@ fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
         }
     }
     let copies = snapshot
-        .view
-        .transfer
-        .iter()
+        .transfer()
+        .into_iter()
         .flat_map(|transfer| &transfer.streams);
     for copy in copies {
         if directions.contains(&(copy.from, copy.to)) {
@@ -210,12 +209,12 @@ fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
         }
     }
 
-    let settings = &snapshot.view.settings;
+    let settings = snapshot.settings();
 
     let joins_regions = settings.regions().is_some()
         && is_leader(snapshot, one)
         && is_leader(snapshot, other)
-        && snapshot.view.zone_of(one) != snapshot.view.zone_of(other);
+        && snapshot.zone_of(one) != snapshot.zone_of(other);
     if settings.protocol.leader_role().is_none() || joins_regions {
         Purpose::Peers
     } else {
@@ -223,7 +222,7 @@ fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
     }
 }
 
-fn is_leader(snapshot: &Snapshot, node: NodeId) -> bool {
-    let role = snapshot.view.replica(node).role;
+fn is_leader(snapshot: &MaskedSnapshot, node: NodeId) -> bool {
+    let role = snapshot.replica(node).role;
     role.is_some_and(ReplicaRole::is_leader)
 }

@@ -70,7 +70,7 @@ impl<'a> Traffic<'a, '_> {
         }
         // Writes get their places first, and a short way before a long one, which has more room. On one
         // way, a chip near an end pushes the others towards the middle, so that none seems to overtake.
-        let now = scene.snapshot.view.position.time;
+        let now = scene.snapshot.position().time;
         let mut chips: Vec<&Chip> = scene.chips.iter().collect();
         chips.shared_sort_by_key(|chip| {
             let progress = chip.covered(FULL_PROGRESS, now);
@@ -145,7 +145,7 @@ impl<'a> Traffic<'a, '_> {
         let scene = self.scene;
         let message = &chip.message;
         let limit = self.limit(route, message.from, message.to);
-        let now = scene.snapshot.view.position.time;
+        let now = scene.snapshot.position().time;
         if scene.is_busy() {
             // There are too many messages for words, so each is a dot.
             let index = usize::from(chip.covered(cells(route.track.len()), now));
@@ -155,13 +155,9 @@ impl<'a> Traffic<'a, '_> {
             return;
         }
 
-        let destination = self.is_shared(wire).then(|| {
-            clip(
-                scene.snapshot.view.replica_name(message.to),
-                MAX_NAME_WIDTH,
-                "…",
-            )
-        });
+        let destination = self
+            .is_shared(wire)
+            .then(|| clip(scene.snapshot.replica_name(message.to), MAX_NAME_WIDTH, "…"));
         let mut forms = self.forms(chip, route.heading(), destination.as_deref());
         if self.has_drawn_copy_of(chip, route) {
             // Where copies fan out on one wire, those that have no room for a chip are dots.
@@ -359,7 +355,7 @@ impl<'a> Traffic<'a, '_> {
     fn draw_inboxes(&mut self) {
         let scene = self.scene;
         for card in self.cards {
-            let replica = scene.snapshot.view.replica(card.node);
+            let replica = scene.snapshot.replica(card.node);
             if replica.status == NodeStatus::Frozen && replica.inbox > 0 {
                 let forms = [" waiting", " wait"].map(|words| {
                     let text = format!(" {}{words} ", replica.inbox);

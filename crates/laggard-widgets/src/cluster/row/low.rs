@@ -33,7 +33,7 @@ impl ClusterPicture<'_> {
         cards: &mut Vec<Rect>,
     ) -> NetworkLayout {
         self.options.is_low = true;
-        let count = self.snapshot.view.replicas.len();
+        let count = self.snapshot.replicas().len();
         if self.snapshot.has_cache() || count > MAX_OWNER_CARDS {
             return self.draw(area, buffer, cards);
         }

@@ -209,7 +209,7 @@ fn overrides_apply_to_every_save() {
     let mut screen = WatchedScreen::at(0, "overrides");
     screen.watcher.overrides = vec!["cluster.replicas=5".into()];
     screen.save(&PRESET.replace("title: T", "title: New"), 2);
-    let scenario = screen.follow().scenario;
+    let scenario = screen.follow().scenario.clone();
     assert_eq!((&*scenario.title, scenario.replicas.len()), ("New", 5));
     assert!(scenario.script.iter().all(|step| step.prompt().is_none()));
 }
