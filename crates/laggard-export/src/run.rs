@@ -82,7 +82,8 @@ impl ShivizLimit {
 
 impl fmt::Display for ShivizLimit {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (steps, hosts) = (group_digits(self.steps()), self.hosts);
+        let steps = group_digits(self.steps());
+        let hosts = self.hosts;
         write!(
             out,
             "ShiViz cannot draw more than {steps} steps for {hosts} replicas and clients"

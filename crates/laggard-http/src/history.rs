@@ -69,7 +69,8 @@ fn check_size(run: &Timeline, format: ExportFormat) -> HttpResult<()> {
         if count <= limit {
             return Ok(());
         }
-        let (count, limit) = (group_digits(count), group_digits(limit));
+        let count = group_digits(count);
+        let limit = group_digits(limit);
         let detail = format!("The history has {count} {what}, and the limit is {limit}.");
         Err(HttpError::new(
             StatusCode::CONFLICT,

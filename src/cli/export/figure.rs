@@ -110,7 +110,8 @@ pub(super) fn svg(selection: &Selection, args: &PictureArgs) -> CliResult<String
 /// Returns the part of the diagram to draw. At a sentence, that is the act and the keys that the
 /// screen shows, unless the user has chosen others.
 fn diagram_part(snapshot: &Snapshot, selection: &Selection, args: &PictureArgs) -> DiagramPart {
-    let (mut from, mut only_key) = (selection.from, selection.key);
+    let mut from = selection.from;
+    let mut only_key = selection.key;
     if args.sentence.is_some() && args.from.is_none() {
         let act = snapshot.later_acts().pop();
         from = act.map_or_else(RunPosition::default, |heading| heading.position);

@@ -472,7 +472,8 @@ impl RepairAttempt {
 
     /// Returns what the commands have cost in acknowledged writes since `start`.
     pub(super) fn sacrifice(&self, start: &SimulationFork) -> Sacrifice {
-        let (before, after) = (&start.simulation, &self.copy.simulation);
+        let before = &start.simulation;
+        let after = &self.copy.simulation;
         // Without a leader, a write gives way only to a rival, and then counts as lost.
         if self.commands.is_empty() || before.settings().protocol.has_no_leader() {
             return Sacrifice::default();

@@ -236,7 +236,8 @@ impl Wording<'_> {
             NodeFault::Destroy => Some("loses its disk"),
             NodeFault::Stop | NodeFault::Restart | NodeFault::Freeze | NodeFault::Thaw => None,
         };
-        let (verb, name) = (fault.info().name, self.names.replica(node));
+        let verb = fault.info().name;
+        let name = self.names.replica(node);
         let order = self.order(format!("{verb} {name}"), &format!("{name} to {verb}"));
         let forecast = forecast.map(|it| format!("{} {it}", self.names.node(node)));
         CommandWords {

@@ -76,7 +76,9 @@ impl<'a> Storyboard<'a> {
         let longest_wait = long_wait(report.timeline.simulation().scenario());
         let mut traffic = report.timeline.restarted();
 
-        let (mut now, mut tick, mut ticks) = (start, 0, 0);
+        let mut now = start;
+        let mut tick = 0;
+        let mut ticks = 0;
         // Between the ends of two steps, the script waits.
         for step_end in steps.filter(is_inside).chain([end]) {
             let is_long = Duration::from_nanos(step_end.since(now).as_nanos()) > longest_wait;

@@ -53,7 +53,8 @@ fn describe_run(snapshot: &Snapshot) -> String {
     let mut keys = snapshot.shown_keys();
     keys.sort();
     for key in keys {
-        let (name, time) = (view.key_name(key), view.position.time);
+        let name = view.key_name(key);
+        let time = view.position.time;
         sentences.push(format!("This is the key {name} at {time}."));
         sentences.extend(holder_sentences(&snapshot.with_focus(key)));
     }
@@ -69,7 +70,8 @@ fn describe_run(snapshot: &Snapshot) -> String {
     }
     sentences.extend(cut_sentences(snapshot));
     for (key, lost) in snapshot.lost_writes() {
-        let (name, writes) = (view.key_name(key), pluralize(lost, "acknowledged write"));
+        let name = view.key_name(key);
+        let writes = pluralize(lost, "acknowledged write");
         sentences.push(format!("The key {name} has lost {writes}."));
     }
     sentences.join(" ")

@@ -201,7 +201,8 @@ impl Repl {
         say: LineOutput<'_>,
     ) -> ControlFlow<()> {
         self.ui.on_snapshot(snapshot);
-        let (mut index, mut found) = (Vec::new(), Vec::new());
+        let mut index = Vec::new();
+        let mut found = Vec::new();
         let meaning = self.ui.exact_meaning(text, snapshot).unwrap_or_else(|| {
             index = old_index.unwrap_or_else(|| self.ui.search_index(snapshot).into_entries());
             found = search(&index, text);
@@ -248,7 +249,8 @@ impl Repl {
         }
         let action = entry.choice.action().unwrap_or(Action::Accept);
         let before = self.ui.selection.clone();
-        let (text, mut is_silent) = (entry.text.clone(), true);
+        let text = entry.text.clone();
+        let mut is_silent = true;
         self.ui.open_list(ListKind::Palette, vec![entry]);
         let effects = self.ui.on_action(Action::Accept, snapshot);
         self.finish_action(action, "", effects, &before, snapshot, &mut |line| {
@@ -272,7 +274,8 @@ impl Repl {
         say: LineOutput<'_>,
     ) {
         effects.extend(self.pass_arguments(action, arguments, snapshot, say));
-        let (replica_before, key_before) = (before.replica, before.key(snapshot));
+        let replica_before = before.replica;
+        let key_before = before.key(snapshot);
         // Close any overlay once the typed line has been handled. Only a question stays open.
         if !self.is_asking() {
             self.ui.overlay = Overlay::None;

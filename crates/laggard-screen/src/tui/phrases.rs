@@ -144,7 +144,9 @@ impl Pattern {
     fn read<'a>(&self, words: &'a [Word], rule: &'static Rule) -> Option<Reading<'a>> {
         let rest = self.unmatched(words)?;
         let takes_value = matches!(self.others, OtherWords::Value(_));
-        let (mut names, mut text, mut looseness) = (Vec::new(), Vec::new(), 0);
+        let mut names = Vec::new();
+        let mut text = Vec::new();
+        let mut looseness = 0;
         for word in words {
             let is_left = rest.iter().any(|other| ptr::eq(*other, word));
             match word.kind {

@@ -98,7 +98,8 @@ impl LiveSession {
     /// position, or `None` if it is left out.
     fn offer(&mut self, logged: &LoggedCommand, is_due: bool) -> Option<RunPosition> {
         let position = self.timeline.position();
-        let (command, cause) = (logged.command.clone(), logged.cause.clone());
+        let command = logged.command.clone();
+        let cause = logged.cause.clone();
         let result = if !is_due {
             Err("the run has stopped before its time".to_owned())
         } else if logged.continues_action {

@@ -167,7 +167,8 @@ fn the_call_of_a_new_client_costs_the_same_however_many_keys_there_are() {
         let reads = (0..200).map(|client| call(format!("c{client}"), 0, KeyOperation::Read));
         measure(|| reads.for_each(perform)).bytes_total
     };
-    let (few, many) = (bytes_with(20), bytes_with(2_000));
+    let few = bytes_with(20);
+    let many = bytes_with(2_000);
     assert!(many < 3 * few, "allocated: {few} bytes, then {many}");
 }
 

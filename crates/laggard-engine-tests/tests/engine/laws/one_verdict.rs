@@ -90,7 +90,8 @@ fn story_of_a_wandering_reader(seed: u64) -> String {
     ]);
     let pause = pick(&["1s", "1min"]);
     let reads = [(); 4].map(|()| {
-        let (node, key) = (pick(&["b", "c"]), pick(&["x", "y"]));
+        let node = pick(&["b", "c"]);
+        let key = pick(&["x", "y"]);
         format!("  - read: {{by: ben, at: {node}, key: {key}}}\n")
     });
     format!(

@@ -18,7 +18,8 @@ const KEY: KeyId = KeyId(0);
 
 #[test]
 fn the_next_write_reaches_a_replica_that_replicates_and_none_that_is_stopped() {
-    let (mut replicating, mut stopped) = (0, 0);
+    let mut replicating = 0;
+    let mut stopped = 0;
     for_plans(Protocols::Any, runs(60, 2_000), 5..=30, |plan| {
         let mut run = plan.play();
         let Some(primary) = run.simulation().primaries().next() else {

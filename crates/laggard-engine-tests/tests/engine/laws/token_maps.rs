@@ -74,7 +74,8 @@ impl PrintedMap {
     fn default_token(&self, ring: usize) -> i64 {
         let tokens: Vec<i64> = self.rings[ring].keys().copied().collect();
         let mut previous = tokens[tokens.len() - 1] - self.size();
-        let (mut widest, mut middle) = (0, 0);
+        let mut widest = 0;
+        let mut middle = 0;
         for token in tokens {
             if token - previous > widest {
                 widest = token - previous;
@@ -201,14 +202,17 @@ fn assert_placed_as_printed(cluster: &Cluster, map: &PrintedMap) {
 
 #[test]
 fn the_owners_follow_the_sorted_tokens_across_joins_and_leaves() {
-    let (mut skips, mut exact_hits, mut moves) = (0, 0, 0);
+    let mut skips = 0;
+    let mut exact_hits = 0;
+    let mut moves = 0;
     for seed in seeds(runs(30, 500)) {
         let mut random = Seed(seed).stream(RandomPurpose::Workload, [u64::MAX, 0]);
         let mut map = PrintedMap::any(&mut random);
         let mut cluster = Cluster::new(&map.preset(["cassandra", "dynamo"][random.index(2)]));
         assert_placed_as_printed(&cluster, &map);
         for &position in &map.keys {
-            let (tokens, walk) = (map.tokens_from(0, position), map.walk(0, position));
+            let tokens = map.tokens_from(0, position);
+            let walk = map.walk(0, position);
             skips += usize::from(tokens[..map.copies] != walk[..map.copies]);
             exact_hits += usize::from(map.rings[0].contains_key(&position));
         }

@@ -393,7 +393,8 @@ impl<'a> Story<'a> {
             let Command::Admin(replica, order) = line.decisive_step()?.command().command else {
                 return None;
             };
-            let (at, source) = (line.position(), order.primary?);
+            let at = line.position();
+            let source = order.primary?;
             self.builder.observe_lack(at, source, write.version)?;
             let has_it = |then: &Simulation| Some(has_write(then, replica, write.version));
             (order.task == AdminTask::Follow && self.builder.observe(at, has_it)?).then_some(

@@ -206,7 +206,9 @@ fn check_verdicts(class: &Class, settled: &mut BTreeMap<usize, Value>) -> u64 {
 
 #[test]
 fn the_phones_and_the_screen_agree_on_the_lost_writes_at_every_moment() {
-    let (mut losses, mut forgotten_losses, mut verdicts) = (0, 0, 0);
+    let mut losses = 0;
+    let mut forgotten_losses = 0;
+    let mut verdicts = 0;
     for seed in seeds(runs(16, 64)) {
         let mut rng = StdRng::seed_from_u64(seed);
         let cluster = match seed % 4 {
@@ -233,7 +235,8 @@ fn the_phones_and_the_screen_agree_on_the_lost_writes_at_every_moment() {
                     class.wait(SimDuration::millis(millis));
                 }
                 _ => {
-                    let (name, phone) = (format!("guest{step}"), class.phones.len());
+                    let name = format!("guest{step}");
+                    let phone = class.phones.len();
                     class.phones.push((name.clone(), class.join(&name)));
                     let state = class.state(phone);
                     let offers = state["offers"].as_array().expect("offers");

@@ -64,7 +64,8 @@ impl<'a> Certificate<'a> {
     /// Returns true if it names its own subject and its own key as its issuer. Only such a
     /// certificate ends a chain in libpq.
     pub(super) fn is_root(&self) -> bool {
-        let (mut own_key, mut issuers_key) = (None, None);
+        let mut own_key = None;
+        let mut issuers_key = None;
         for extension in self.extensions() {
             match extension {
                 ParsedExtension::SubjectKeyIdentifier(key) => own_key = Some(key),

@@ -68,7 +68,9 @@ impl<'a> HandoutPage<'a> {
         let mut stills = BTreeMap::new();
         let mut light = illustrator(ThemeKind::Light);
         let mut dark = illustrator(ThemeKind::Dark);
-        let (mut lines, mut last_line, mut index) = (String::new(), String::new(), 0);
+        let mut lines = String::new();
+        let mut last_line = String::new();
+        let mut index = 0;
         content.replay(&moments, |moment, snapshot| {
             let line = snapshot
                 .shown_events()

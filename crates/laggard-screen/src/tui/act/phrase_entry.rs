@@ -187,7 +187,8 @@ impl<'a> PhraseInRun<'a> {
             Pick(_) => {
                 let target = self.take_target();
                 let names = join(self.reading.names.iter().map(|word| &word.text), ", ");
-                let (choice, text) = (ListChoice::At(target, None), format!("Pick {names}."));
+                let choice = ListChoice::At(target, None);
+                let text = format!("Pick {names}.");
                 Ok(self.named_entry(action, target.replica.as_slice(), choice, text))
             }
             Explain | Inspect | WriteTyped => {
@@ -206,7 +207,8 @@ impl<'a> PhraseInRun<'a> {
 
     /// Offers a read, a write or a delete. A client acts at its own replica, unless another is named.
     fn operation(&mut self, action: Action) -> Offer {
-        let (view, mut target) = (&self.snapshot.view, self.take_target());
+        let view = &self.snapshot.view;
+        let mut target = self.take_target();
         let level = self.take(|word| (word.kind == WordKind::Level).then_some(&*word.text));
         let key = target.key.unwrap_or(self.snapshot.focus.key);
         let value = join(self.reading.text.iter().map(|word| &word.text), " ");
@@ -312,7 +314,8 @@ impl<'a> PhraseInRun<'a> {
 
     /// Offers a change of the links of one replica, or of those between several.
     fn network(&mut self, action: Action) -> Option<Offer> {
-        let (nodes, snapshot) = (self.take_replicas(), self.snapshot);
+        let nodes = self.take_replicas();
+        let snapshot = self.snapshot;
         let has_rest = self.has("rest");
         let ends = if has_rest || nodes.len() == 1 {
             snapshot.present_replicas()

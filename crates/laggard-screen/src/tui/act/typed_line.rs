@@ -52,7 +52,8 @@ impl Ui {
         if list.index.is_empty() || !list.is_filtered() {
             return;
         }
-        let (text, first) = (list.filter().trim(), list.matches_in_index().next());
+        let text = list.filter().trim();
+        let first = list.matches_in_index().next();
         // Among the presets, a term or a setting stands for the first preset that shows it.
         let is_preset = |entry: &&ListEntry| matches!(entry.choice, ListChoice::Preset(_));
         let is_topic =
@@ -91,7 +92,8 @@ impl Ui {
         let words = split_words(text, self.selection.replica, snapshot);
         let offer = match (keys::named(first), &words[..]) {
             (Some(action @ (Action::PickLink | Action::CutLink | Action::CutOneWay)), _) => {
-                let (from, to) = (self.selection.replica, find_replica(snapshot, rest)?);
+                let from = self.selection.replica;
+                let to = find_replica(snapshot, rest)?;
                 let link = PickedLink { from, to };
                 let text = format!("As its key does, on {}.", link.name(snapshot));
                 Ok(ListEntry::new(ListChoice::Link(link, action), first, text))

@@ -206,7 +206,9 @@ fn unit_named(text: &str) -> Option<&'static str> {
 /// Returns what the word at `at` stands for, if it is more than a plain word or a number. The words
 /// before it have their kinds already.
 fn kind_at(words: &[Word], at: usize, selected: NodeId, snapshot: &Snapshot) -> Option<WordKind> {
-    let (before, word, next) = (&words[..at], &words[at], words.get(at + 1));
+    let before = &words[..at];
+    let word = &words[at];
+    let next = words.get(at + 1);
     let is_assigned = match before {
         [.., key, sign] if key.key().is_some() => {
             sign.text == "=" || (sign.is_in("to") && before.iter().any(|it| it.is_in("set")))

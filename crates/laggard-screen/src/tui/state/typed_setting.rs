@@ -52,7 +52,8 @@ impl Ui {
         let mut splits: Vec<usize> = text.find('=').into_iter().collect();
         splits.extend(text.rmatch_indices(' ').map(|(at, _)| at));
         let (name, value, result) = splits.into_iter().find_map(|at| {
-            let (name, value) = (text[..at].trim(), text[at + 1..].trim());
+            let name = text[..at].trim();
+            let value = text[at + 1..].trim();
             if value.is_empty() {
                 return None;
             }

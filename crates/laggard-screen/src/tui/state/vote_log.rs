@@ -79,7 +79,8 @@ impl VoteLog {
         let Some(place) = &question.place else {
             return;
         };
-        let (phones, hands) = (to_votes(&result.phones), to_votes(&question.hands));
+        let phones = to_votes(&result.phones);
+        let hands = to_votes(&question.hands);
         let has_votes = phones != Votes::default() || hands != Votes::default();
         let id = Some(question.id);
         match self.0.iter().rposition(|round| round.id == id) {

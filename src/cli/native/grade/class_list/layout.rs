@@ -65,7 +65,8 @@ impl Layout {
         };
         let layout = || {
             let name = column("LastName").or_else(|_| column("Student"))?;
-            let (id, section) = (column("ID")?, column("Section")?);
+            let id = column("ID")?;
+            let section = column("Section")?;
             if name == 0 && id < section {
                 Ok(Some(Self::Canvas { id, section }))
             } else {
@@ -80,7 +81,8 @@ impl Layout {
     }
 
     fn of_worksheet(cells: &Cells) -> Result<Option<Self>, TableError> {
-        let (headings, body) = (&cells.rows[0], &cells.rows[1..]);
+        let headings = &cells.rows[0];
+        let body = &cells.rows[1..];
         let usual_in = |column: usize| most_common(body.iter().map(|row| row[column].trim()));
         let is_maximum = |column: &usize| {
             let (usual, count) = usual_in(*column);

@@ -74,7 +74,8 @@ fn a_stray_word_is_passed_through_or_named_or_refused_at_its_row() {
             .lines()
             .map(|line| line.split(';').map(str::to_owned).collect())
             .collect();
-        let (row, width) = (row.index(rows.len()), rows[0].len());
+        let row = row.index(rows.len());
+        let width = rows[0].len();
         let cell = &mut rows[row][if word.starts_with(';') {
             width - 1
         } else {
