@@ -1,5 +1,5 @@
 // The page around laggard: a terminal or a log of lines, keys for touch screens, downloads and the
-// clipboard. The part of its address after `#` is the program's argument, which `src/link.rs`
+// clipboard. The part of its address after `#` is the program's argument, which `crates/laggard-screen/src/link.rs`
 // parses.
 
 import { FitAddon } from "@xterm/addon-fit";
@@ -9,7 +9,7 @@ import { startProgram } from "./program.js";
 // The columns and rows that suit the program, best first. It needs at least one of the last two.
 const SIZES = [[110, 34], [80, 24], [44, 28], [60, 18], [40, 28]];
 const FONT_SIZES = { largest: 17, readable: 11, smallest: 6 };
-// Returns the sequence that asks for the first of these actions that is possible. `src/tui/keys/table.rs`
+// Returns the sequence that asks for the first of these actions that is possible. `crates/laggard-screen/src/tui/keys/table.rs`
 // has their names. A letter would mean something else in a question or a text field.
 const action = (...names) => `\x1b]7001;${names.join(" ")}\x07`;
 const TOUCH_KEYS = [
@@ -25,12 +25,12 @@ const HOMEWORK_KEYS = { undo: ["back", action("tell-back")], link: ["file", acti
 const GAME_KEYS = [["↑", "\x1b[A"], ["↓", "\x1b[B"], ["←", "\x1b[D"], ["→", "\x1b[C"], ["Enter", "\r"], ["undo", "u"], ["hint", "h"], ["levels", "\x1b"]];
 // The Esc key in the kitty keyboard protocol.
 const ESCAPE_KEY = "\x1b[27;1u";
-// The keys that `src/tui/keys/table.rs` combines with Ctrl, apart from those that every page leaves
+// The keys that `crates/laggard-screen/src/tui/keys/table.rs` combines with Ctrl, apart from those that every page leaves
 // to the browser. Key codes are what xterm.js reads, and they also work in a layout without these letters.
 const CONTROL_KEYS = { backspace: 8, left: 37, right: 39, h: 72, o: 79, u: 85, w: 87, y: 89 };
 // The program uses Tab, so this key leads from its screen to the links.
 const LEAVE_KEY = "F2";
-// The hidden file of `src/tui/game/progress_file.rs` has an item of its own, so no homework displaces it.
+// The hidden file of `crates/laggard-screen/src/tui/files/progress.rs` has an item of its own, so no homework displaces it.
 const PROGRESS = { file: ".play.json", item: "laggard-progress" };
 // The program keeps the answers of each homework in a hidden file. The latest ones are stored.
 const HIDDEN_FILES = { item: "laggard-files", limit: 20 };

@@ -7,8 +7,8 @@ use laggard_preset::problem::{nearest, quoted};
 use laggard_screen::{
     presets::{builtin_level, builtin_level_names, builtin_levels, builtin_text},
     tui::{
-        files::unsaved::UnsavedWork,
-        game::{self, GameClass, GameScreen, ProgressFile},
+        files::{progress::ProgressFile, unsaved::UnsavedWork},
+        game::{self, GameClass, GameScreen},
     },
 };
 use laggard_session::{AutoPause, SessionOptions, class::participants::Classroom};

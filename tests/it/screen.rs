@@ -1,5 +1,5 @@
 //! Tests the real program in a pseudo-terminal, for what needs a process: signals, the terminal's
-//! modes, the environment, files and servers. `src/tui/tests` has the other tests of the screen.
+//! modes, the environment, files and servers. `crates/laggard-screen/src/tui/tests` has the other tests of the screen.
 //!
 //! On a busy machine any time may pass between two keys. So a test pauses the clock before it acts
 //! on a run, and waits only for what then stays on the screen.

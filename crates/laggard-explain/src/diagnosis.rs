@@ -40,7 +40,8 @@ pub use sacrifice::Sacrifice;
 use crate::{
     cached_read::{cached_read, last_load_sources},
     conflicts::find_conflicts,
-    fixes::{FIX_TABLE, FixReport, FixSearch, Platform},
+    fix_platform::FixPlatform,
+    fixes::{FIX_TABLE, FixReport, FixSearch},
     lagging_replica::lagging_replica,
     rerun::Rerun,
     sentences::{repair_text, short_duration},
@@ -432,7 +433,7 @@ impl Diagnosis {
             sacrifice,
             risk,
         } = recovery;
-        let platform = Platform::of(self.start.simulation.scenario());
+        let platform = FixPlatform::of(self.start.simulation.scenario());
         let provider = |command| FIX_TABLE.recovery(command)?.managed.get(&platform);
         self.findings.provider = commands.iter().find_map(provider).map(|it| &*it.words);
         let mut real_commands = commands

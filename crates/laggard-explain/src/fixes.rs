@@ -36,6 +36,7 @@ pub use luck::{BadLuck, SeedTally};
 pub use report::{Fix, FixFigures, FixGroup, FixOutcome, FixReport, SearchState, TestedFix};
 pub use search::{FixSearch, possible_changes};
 pub use table::{
-    Evidence, FIX_TABLE, FixEntry, FixTable, Platform, RecoveryAction, RecoveryEntry,
-    UnsimulatedFix, Wording,
+    Evidence, FIX_TABLE, FixEntry, FixTable, RecoveryAction, RecoveryEntry, UnsimulatedFix, Wording,
 };
+
+pub use crate::fix_platform::FixPlatform;

@@ -18,7 +18,6 @@ mod hint;
 mod operations;
 mod replicas;
 mod unmet;
-pub(crate) mod words;
 
 use std::{fmt, sync::Arc};
 

@@ -23,7 +23,7 @@ use tokio::{sync::MutexGuard, time::sleep};
 use crate::{
     access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
     answer::SESSION,
-    phones::identity::find_participant,
+    phone_identity::find_participant,
     problem::{HttpError, HttpResult},
     service::{ClusterService, ServiceState},
     slot_limits::{BusyGuard, ClusterRoom, REFILL_SECS, SlotRefusal},

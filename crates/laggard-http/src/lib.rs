@@ -10,7 +10,8 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use laggard_live::{ClockState, SessionOptions, AutoPause};
+//! use laggard_session::{AutoPause, SessionOptions};
+//! use laggard_view::ClockState;
 //! use tokio::io::{AsyncReadExt, AsyncWriteExt};
 //!
 //! # #[tokio::main(flavor = "current_thread")]
@@ -79,6 +80,7 @@ mod class_guard;
 mod cluster;
 mod connections;
 mod context;
+mod copy_operations;
 mod etag;
 mod event_batches;
 mod events;
@@ -88,6 +90,7 @@ mod offers;
 mod openapi;
 mod origin;
 mod peer_limits;
+mod phone_identity;
 mod phones;
 mod problem;
 mod request_log;

@@ -39,8 +39,9 @@ use crate::{
     answer,
     class_guard::{self, Caller},
     connections::OwnMachine,
+    copy_operations::CopyOperations,
     event_batches::{EventBatch, publish_events},
-    phones::{copy_operations::CopyOperations, identity::find_participant},
+    phone_identity::find_participant,
     problem::{HttpError, HttpResult},
     slot_limits::{RunResource, SlotLimits},
 };

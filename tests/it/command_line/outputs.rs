@@ -186,7 +186,7 @@ fn only_one_module_writes_output_files() {
     const WRITERS: [&str; 10] = [
         "laggard-support/src/files",
         "laggard-support/src/log_file",
-        "laggard-live/src/journal",
+        "laggard-session/src/journal",
         "laggard-search/src/sweep/notes",
         "laggard-search/src/sweep/shard_file",
         "laggard-postgres/src/hooks",

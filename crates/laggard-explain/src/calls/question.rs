@@ -14,7 +14,7 @@ use laggard_sim::{
 use crate::{
     answers::has_succeeded,
     conflicts::undecided_by_program,
-    stage::words::{writer, written},
+    program_words::{writer, written},
     subject::DiagnosisSubject,
 };
 

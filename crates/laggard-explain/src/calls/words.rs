@@ -22,8 +22,8 @@ use super::{
     state_text::attributes,
 };
 use crate::{
+    program_words::{author, value_text},
     sentences::{mid_sentence, possessive, prose_list},
-    stage::words::{author, value_text},
 };
 
 /// The most characters of a value or a message. A longer one loses its middle.

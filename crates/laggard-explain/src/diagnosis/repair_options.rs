@@ -19,7 +19,7 @@ use super::{
     admin_options::{admin_candidates, promotion, takeover_candidates},
     repair_attempt::{RepairGoal, SimulationFork},
 };
-use crate::fixes::{FIX_TABLE, Platform};
+use crate::{fix_platform::FixPlatform, fixes::FIX_TABLE};
 
 /// At most this many deliveries and this many recoveries are tried one at a time.
 const MAX_SINGLE_REPAIRS: usize = 8;
@@ -92,7 +92,7 @@ fn replica_repairs(
             );
         }
     }
-    let platform = Platform::of(simulation.scenario());
+    let platform = FixPlatform::of(simulation.scenario());
     let is_lacking = |command: &Command| {
         FIX_TABLE
             .recovery(command)

@@ -13,7 +13,7 @@ use laggard_run::{
 use laggard_sim::{ClientId, Simulation, action::Command};
 
 use super::{
-    Fix, Platform,
+    Fix, FixPlatform,
     context::FixContext,
     judge::Judge,
     playback::{Playback, PlaybackState, PlayedRun},
@@ -79,7 +79,7 @@ impl Baseline {
             key: self.problem.key,
         };
         // A global table has a mode, for which the model needs several settings of its own.
-        let hides_regions = Platform::of(simulation.scenario()) == Platform::DynamodbGlobal;
+        let hides_regions = FixPlatform::of(simulation.scenario()) == FixPlatform::DynamodbGlobal;
         let has_read = self.story().any(|operation| operation.act.is_read());
         let has_own_levels = self.context.commands.iter().any(
             |command| matches!(command, Command::Submit(operation) if operation.level.is_some()),

@@ -27,7 +27,7 @@ use laggard_support::{
 use strum::{EnumIter, IntoEnumIterator as _};
 
 use super::{
-    BadLuck, Crossing, FIX_TABLE, FixEntry, Platform, UnsimulatedFix, context::FixContext,
+    BadLuck, Crossing, FIX_TABLE, FixEntry, FixPlatform, UnsimulatedFix, context::FixContext,
 };
 use crate::{
     cause::CauseKind,
@@ -199,7 +199,7 @@ impl Fix {
         causes: &[CauseKind],
     ) -> Option<Self> {
         let entry = &FIX_TABLE.fixes[rank];
-        let words = entry.words(Platform::of(&context.scenario))?;
+        let words = entry.words(FixPlatform::of(&context.scenario))?;
         let written = entry.change.written_for(context, choice)?;
         let change = PresetChange {
             set: written.set.options().to_vec(),

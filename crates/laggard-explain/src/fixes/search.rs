@@ -16,7 +16,7 @@ use laggard_run::Timeline;
 use laggard_sim::{KeyId, scenario::PresetChange, work};
 
 use super::{
-    FIX_TABLE, Fix, FixOutcome, FixReport, Platform, SearchState, TestedFix,
+    FIX_TABLE, Fix, FixOutcome, FixPlatform, FixReport, SearchState, TestedFix,
     baseline::{Baseline, BaselineProgress, BaselineRun},
     context::FixContext,
     figures::FigureRuns,
@@ -255,7 +255,7 @@ impl FixSearch {
     /// Stores the baseline, queues every fix that the system has, and fills in the parts of the
     /// report that need no trial. The fixes for the most decisive cause come first.
     fn list_fixes(&mut self, baseline: Box<Baseline>) {
-        let platform = Platform::of(&baseline.schedule.scenario);
+        let platform = FixPlatform::of(&baseline.schedule.scenario);
         let cause_priority = |causes: &[CauseKind]| {
             baseline
                 .causes

@@ -2,16 +2,12 @@
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
-use laggard_sim::{
-    action::{AdminTask, Command, NodeFault, PromotionMethod, Protocol, SqlDialect},
-    scenario::{DatabaseSystem, Scenario},
-};
+use laggard_sim::action::{AdminTask, Command, NodeFault, PromotionMethod};
 use laggard_support::distinct;
 use serde::Deserialize;
-use strum::{EnumIter, IntoStaticStr};
 
 use super::{change::Change, context::FixContext};
-use crate::cause::CauseKind;
+use crate::{cause::CauseKind, fix_platform::FixPlatform};
 
 /// All fixes that the program knows. Nothing is parsed before the first use.
 pub static FIX_TABLE: LazyLock<FixTable> = LazyLock::new(|| {
@@ -86,10 +82,10 @@ pub struct FixEntry {
     #[serde(default)]
     pub is_procedure: bool,
     /// The systems that have it.
-    pub systems: BTreeMap<Platform, Wording>,
+    pub systems: BTreeMap<FixPlatform, Wording>,
     /// The systems that are known to lack it, each with what it has instead.
     #[serde(default)]
-    pub lacking: BTreeMap<Platform, Wording>,
+    pub lacking: BTreeMap<FixPlatform, Wording>,
 }
 
 /// One way to recover, and who can take it in each system.
@@ -99,13 +95,13 @@ pub struct RecoveryEntry {
     /// The kind of command.
     pub action: RecoveryAction,
     /// The systems whose users can take it.
-    pub systems: BTreeMap<Platform, Wording>,
+    pub systems: BTreeMap<FixPlatform, Wording>,
     /// The systems in which only their provider can. The words name the provider.
     #[serde(default)]
-    pub managed: BTreeMap<Platform, Wording>,
+    pub managed: BTreeMap<FixPlatform, Wording>,
     /// The systems that lack it, each with what it has instead.
     #[serde(default)]
-    pub lacking: BTreeMap<Platform, Wording>,
+    pub lacking: BTreeMap<FixPlatform, Wording>,
 }
 
 /// The kinds of command from which a recovery of replicas is made.
@@ -222,54 +218,11 @@ pub struct UnsimulatedFix {
     #[serde(default)]
     pub(super) needs: Option<Circumstance>,
     /// The system that has it.
-    pub system: Platform,
+    pub system: FixPlatform,
     /// The fix, as a noun phrase.
     pub words: String,
     /// The document that describes it.
     pub source: String,
-}
-
-/// What a preset simulates, as far as its fixes are concerned: a real system, or a protocol if the
-/// preset names no system.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, EnumIter, IntoStaticStr,
-)]
-#[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "the title of each variant describes it")]
-pub enum Platform {
-    #[strum(serialize = "Any system")]
-    Application,
-    #[strum(serialize = "Systems other than Redis, Cassandra and DynamoDB")]
-    Other,
-    #[strum(serialize = "PostgreSQL")]
-    Postgres,
-    Patroni,
-    #[strum(serialize = "MariaDB")]
-    Mariadb,
-    #[strum(serialize = "MySQL")]
-    Mysql,
-    #[strum(serialize = "MongoDB")]
-    Mongodb,
-    Redis,
-    Cassandra,
-    Riak,
-    Dynamo,
-    #[strum(serialize = "DynamoDB")]
-    Dynamodb,
-    #[strum(serialize = "DynamoDB global tables")]
-    DynamodbGlobal,
-    #[strum(serialize = "Cosmos DB")]
-    Cosmos,
-    #[strum(serialize = "CouchDB")]
-    Couchdb,
-    #[strum(serialize = "Any protocol without a system")]
-    Generic,
-    #[strum(serialize = "The leaderless protocol")]
-    Leaderless,
-    #[strum(serialize = "The protocol with a primary")]
-    Primary,
-    #[strum(serialize = "The multi-region protocol")]
-    Regions,
 }
 
 impl From<WrittenWording> for Wording {
@@ -284,13 +237,13 @@ impl From<WrittenWording> for Wording {
 
 impl FixEntry {
     /// Returns the words that apply to `platform`, and the platform for which the table has them.
-    fn wording(&self, platform: Platform) -> Option<(&Platform, &Wording)> {
+    fn wording(&self, platform: FixPlatform) -> Option<(&FixPlatform, &Wording)> {
         std::iter::successors(Some(platform), |platform| platform.parent())
             .find_map(|platform| self.systems.get_key_value(&platform))
     }
 
     /// Returns what is printed beside the name of this fix, or `None` if the platform lacks it.
-    pub fn words(&self, platform: Platform) -> Option<String> {
+    pub fn words(&self, platform: FixPlatform) -> Option<String> {
         let (owner, wording) = self.wording(platform)?;
         Some(if self.is_procedure && owner.is_real_system() {
             wording.for_procedure()
@@ -330,7 +283,11 @@ impl FixEntry {
 impl FixTable {
     /// Returns the real command for a promotion under monitors, if the table has one for `platform`.
     /// It has none for a promotion by hand, which the monitors undo.
-    pub fn monitored_promotion(&self, method: PromotionMethod, platform: Platform) -> Option<&str> {
+    pub fn monitored_promotion(
+        &self,
+        method: PromotionMethod,
+        platform: FixPlatform,
+    ) -> Option<&str> {
         let change = Change::monitored_promotion(method)?;
         let entry = self.fixes.iter().find(|entry| entry.change == change)?;
         let wording = entry.systems.get(&platform)?;
@@ -338,7 +295,7 @@ impl FixTable {
     }
 
     /// Returns the system's own words for a command of a recovery, if they were tried on real servers.
-    pub(crate) fn real_command(&self, command: &Command, platform: Platform) -> Option<&str> {
+    pub(crate) fn real_command(&self, command: &Command, platform: FixPlatform) -> Option<&str> {
         if let Command::Promote(_, method) = command {
             return self.monitored_promotion(*method, platform);
         }
@@ -348,7 +305,7 @@ impl FixTable {
 
     /// Returns the title of the vendor's page for a command of a recovery that changes a role or
     /// replaces a server, unless the command has real words.
-    pub(crate) fn vendor_page(&self, command: &Command, platform: Platform) -> Option<&str> {
+    pub(crate) fn vendor_page(&self, command: &Command, platform: FixPlatform) -> Option<&str> {
         let is_procedure = match command {
             Command::Promote(..) | Command::Members(_) => true,
             Command::Admin(_, order) => order.primary.is_some(),
@@ -381,7 +338,7 @@ impl Circumstance {
                 let mut commands = context.commands.iter();
                 commands.any(|command| matches!(command, Command::Fault(NodeFault::Restart, _)))
             }
-            Self::Patroni => Platform::of(&context.scenario) == Platform::Patroni,
+            Self::Patroni => FixPlatform::of(&context.scenario) == FixPlatform::Patroni,
             Self::KilledPatroni => context.commands.iter().any(|command| {
                 matches!(command, Command::Admin(_, order) if order.task == AdminTask::KillPatroni)
             }),
@@ -390,82 +347,6 @@ impl Circumstance {
                 writers.len() == 1 && !context.has_workload()
             }
             Self::Cause(cause) => causes.contains(&cause),
-        }
-    }
-}
-
-impl Platform {
-    /// The systems for which the table records an answer and its source for every general fix.
-    const LOOKED_UP: [Self; 4] = [
-        Self::Redis,
-        Self::Cassandra,
-        Self::Dynamodb,
-        Self::DynamodbGlobal,
-    ];
-
-    /// Returns the platform of a preset.
-    pub fn of(scenario: &Scenario) -> Self {
-        match (&scenario.settings.protocol, scenario.system) {
-            (Protocol::Sql(policy), _) => match policy.dialect {
-                SqlDialect::Postgres if policy.patroni.is_some() => Self::Patroni,
-                SqlDialect::Postgres => Self::Postgres,
-                SqlDialect::Mariadb => Self::Mariadb,
-                SqlDialect::Mysql => Self::Mysql,
-            },
-            (_, Some(system)) => Self::of_system(system),
-            (Protocol::Leaderless(policy), None) if policy.has_separate_databases => Self::Couchdb,
-            (Protocol::Leaderless(_), None) => Self::Leaderless,
-            (Protocol::Primary(policy), None) if policy.regions.is_some() => Self::Regions,
-            (Protocol::Primary(policy), None) if policy.mongodb.is_some() => Self::Mongodb,
-            (Protocol::Primary(_), None) => Self::Primary,
-            (Protocol::Chain(_) | Protocol::Program(_), None) => Self::Generic,
-        }
-    }
-
-    /// Returns the name of the platform for display.
-    pub fn title(self) -> &'static str {
-        self.into()
-    }
-
-    /// Returns true for a real system, and false for a protocol or a group of systems.
-    pub fn is_real_system(self) -> bool {
-        !matches!(
-            self,
-            Self::Application
-                | Self::Other
-                | Self::Generic
-                | Self::Leaderless
-                | Self::Primary
-                | Self::Regions
-        )
-    }
-
-    fn of_system(system: DatabaseSystem) -> Self {
-        match system {
-            DatabaseSystem::Dynamo => Self::Dynamo,
-            DatabaseSystem::Cassandra => Self::Cassandra,
-            DatabaseSystem::Riak => Self::Riak,
-            DatabaseSystem::Redis => Self::Redis,
-            DatabaseSystem::Mongodb => Self::Mongodb,
-            DatabaseSystem::Dynamodb => Self::Dynamodb,
-            DatabaseSystem::DynamodbGlobal => Self::DynamodbGlobal,
-            DatabaseSystem::Couchdb => Self::Couchdb,
-            DatabaseSystem::Cosmos => Self::Cosmos,
-            DatabaseSystem::Postgres => Self::Postgres,
-            DatabaseSystem::Mariadb => Self::Mariadb,
-            DatabaseSystem::Mysql => Self::Mysql,
-        }
-    }
-
-    /// Returns the platform whose fixes this one also has.
-    fn parent(self) -> Option<Self> {
-        match self {
-            Self::Application => None,
-            Self::Other => Some(Self::Application),
-            Self::Patroni => Some(Self::Postgres),
-            Self::Leaderless | Self::Primary | Self::Regions => Some(Self::Generic),
-            _ if Self::LOOKED_UP.contains(&self) => Some(Self::Application),
-            _ => Some(Self::Other),
         }
     }
 }
@@ -526,7 +407,7 @@ mod tests {
                 );
                 match wording.evidence {
                     Evidence::Played => {}
-                    Evidence::Measured => assert_eq!(*platform, Platform::Cassandra, "{words}"),
+                    Evidence::Measured => assert_eq!(*platform, FixPlatform::Cassandra, "{words}"),
                     _ if is_procedure => {
                         assert!(!names_procedure && !is_code(words), "not played: {words}");
                         let has_page = wording.source != "common practice";
@@ -540,12 +421,12 @@ mod tests {
 
     #[test]
     fn each_general_fix_and_each_recovery_has_one_answer_for_each_system_that_was_looked_up() {
-        for platform in Platform::LOOKED_UP {
-            let answers = |lists: &[&BTreeMap<Platform, Wording>]| {
+        for platform in FixPlatform::LOOKED_UP {
+            let answers = |lists: &[&BTreeMap<FixPlatform, Wording>]| {
                 lists.iter().filter(|it| it.contains_key(&platform)).count()
             };
             for fix in &FIX_TABLE.fixes {
-                if fix.systems.contains_key(&Platform::Other) {
+                if fix.systems.contains_key(&FixPlatform::Other) {
                     let count = answers(&[&fix.systems, &fix.lacking]);
                     assert_eq!(count, 1, "{platform:?}: {}", fix.name);
                 }

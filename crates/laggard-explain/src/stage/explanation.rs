@@ -11,15 +11,13 @@ use laggard_sim::{
 };
 use laggard_support::text::pluralize;
 
-use super::{
-    failure::{FailureSubject, Requirement, StageFailure},
-    words::{author, replica_list, state_text, value_text, writer},
-};
+use super::failure::{FailureSubject, Requirement, StageFailure};
 use crate::{
     answers::has_succeeded,
     calls::{CallQuestion, FailureSite},
     cause::{Cause, CauseDepth, CauseLine, Event, LineBasis, Observation, Role, define_model},
     explanation::Explanation,
+    program_words::{author, replica_list, state_text, value_text, writer},
     sentences::{VERSION_NUMBERS_NOTE, mid_sentence, possessive},
     subject::DiagnosisSubject,
 };

@@ -9,7 +9,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use super::words::{value_text, writer};
+use crate::program_words::{value_text, writer};
 
 /// Returns the hint with which the script ends. It is meant only for a program that has failed.
 pub fn hint(scenario: &Scenario) -> Option<&str> {

@@ -14,15 +14,13 @@ use laggard_sim::{
 };
 use laggard_support::text::{capitalize, pluralize};
 
-use super::{
-    failure::{FailureSubject, Requirement, StageFailure},
-    words::{
+use super::failure::{FailureSubject, Requirement, StageFailure};
+use crate::{
+    answers::has_succeeded,
+    program_words::{
         author, choice_text, contact, latest_write, state_text, value_text, write_text, writer,
         written,
     },
-};
-use crate::{
-    answers::has_succeeded,
     sentences::{ending_text, mid_sentence, past_outcome_text, possessive, short_duration},
     violation::model_witness,
 };

@@ -7,11 +7,11 @@ use laggard_sim::{
 };
 use laggard_support::text::{join, pluralize};
 
-use super::{
-    failure::{Requirement, StageFailure},
-    words::{choice_text, latest_write, replica_list, state_text, write_text},
+use super::failure::{Requirement, StageFailure};
+use crate::{
+    program_words::{choice_text, latest_write, replica_list, state_text, write_text},
+    sentences::short_duration,
 };
-use crate::sentences::short_duration;
 
 /// A finding names at most this many of the values that replicas show.
 const MAX_VALUES: usize = 3;

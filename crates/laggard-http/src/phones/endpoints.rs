@@ -13,16 +13,14 @@ use laggard_support::text::escape_xml;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Map, Value as Json};
 
-use super::{
-    copy_operations::ListedOperation,
-    identity::{find_participant, require_participant},
-    phone_state::listed_json,
-};
+use super::phone_state::listed_json;
 use crate::{
     access::{StudentAddress, TOKEN_COOKIE, phone_token, random_token},
     admission, answer,
     class_guard::phone_access,
+    copy_operations::ListedOperation,
     offers::WriteTarget,
+    phone_identity::{find_participant, require_participant},
     problem::{HttpError, HttpResult},
     resource::{json_error_text, json_response},
     service::{ClusterService, ServiceState},

@@ -12,11 +12,16 @@ use laggard_support::text::compact_value;
 use laggard_view::{AnswerState, OperationBar, Snapshot};
 use serde::Serialize;
 
-use super::{
-    copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS},
-    partition_state::{FateJson, PlaceJson, fate_json, place_json, short_text, written_text},
+use super::partition_state::{
+    FateJson, PlaceJson, fate_json, place_json, short_text, written_text,
 };
-use crate::{answer, class_guard::phone_access, offers::WriteTarget, service::ClusterService};
+use crate::{
+    answer,
+    class_guard::phone_access,
+    copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS},
+    offers::WriteTarget,
+    service::ClusterService,
+};
 
 /// The number of recent operations that are searched for those of a participant.
 const MAX_SEARCHED: usize = 2_000;

@@ -6,7 +6,7 @@ use std::{
     sync::LazyLock,
 };
 
-use laggard_explain::fixes::{Evidence, FIX_TABLE, Platform};
+use laggard_explain::fixes::{Evidence, FIX_TABLE, FixPlatform};
 use laggard_sim::{SimDuration, units::write_duration};
 use serde::Deserialize;
 use strum::IntoEnumIterator as _;
@@ -128,7 +128,7 @@ fn the_table_marks_as_accepted_just_what_has_a_check() {
             .or_default()
             .extend(texts.map(String::as_str));
     }
-    for platform in Platform::iter().map(Platform::title) {
+    for platform in FixPlatform::iter().map(FixPlatform::title) {
         let texts = checked.remove(platform).unwrap_or_default();
         let advice = advice_for(platform);
         let unmatched: Vec<_> = advice.symmetric_difference(&texts).collect();

@@ -11,7 +11,7 @@ use std::{
 
 use laggard_explain::{
     diagnosis::DiagnosisSubject,
-    fixes::{Evidence, FIX_TABLE, FixSearch, Platform, TestedFix},
+    fixes::{Evidence, FIX_TABLE, FixPlatform, FixSearch, TestedFix},
 };
 use laggard_preset::WithChanges as _;
 use laggard_process::{find_programs, set_helper_program};
@@ -194,10 +194,10 @@ fn start_search(preset: Scenario) -> Option<(DiagnosisSubject, FixSearch)> {
 
 /// Returns the system whose servers play a preset, if there is one.
 fn real_system(preset: &Scenario) -> Option<RealSystem> {
-    match Platform::of(preset) {
-        Platform::Redis => Some(RealSystem::Redis),
-        Platform::Postgres | Platform::Patroni => Some(RealSystem::Postgres),
-        Platform::Mariadb => Some(RealSystem::Mariadb),
+    match FixPlatform::of(preset) {
+        FixPlatform::Redis => Some(RealSystem::Redis),
+        FixPlatform::Postgres | FixPlatform::Patroni => Some(RealSystem::Postgres),
+        FixPlatform::Mariadb => Some(RealSystem::Mariadb),
         _ => None,
     }
 }
@@ -238,16 +238,16 @@ fn stories_in_ci() -> impl Iterator<Item = &'static Story> {
 }
 
 /// Returns the platform and the place in the table of the fix that each story plays.
-fn played_by(stories: impl Iterator<Item = &'static Story>) -> BTreeSet<(Platform, usize)> {
+fn played_by(stories: impl Iterator<Item = &'static Story>) -> BTreeSet<(FixPlatform, usize)> {
     let place = |story: &Story| {
         let entry = story.find_fix().fix.entry;
         let rank = FIX_TABLE.fixes.iter().position(|other| other == entry);
-        (Platform::of(&story.load()), rank.expect("an entry"))
+        (FixPlatform::of(&story.load()), rank.expect("an entry"))
     };
     stories.map(place).collect()
 }
 
-fn marked(evidence: Evidence) -> BTreeSet<(Platform, usize)> {
+fn marked(evidence: Evidence) -> BTreeSet<(FixPlatform, usize)> {
     let mut places = BTreeSet::new();
     for (rank, entry) in FIX_TABLE.fixes.iter().enumerate() {
         let systems = entry.systems.iter();

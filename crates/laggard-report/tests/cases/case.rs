@@ -77,14 +77,14 @@ impl Case {
         self.text.lines().filter(|line| !line.starts_with('#'))
     }
 
-    pub(crate) fn parse(&self) -> Result<Arc<Scenario>, Failed> {
+    pub(crate) fn parse(&self) -> Result<Arc<Scenario>, String> {
         laggard_preset::parse(&self.name, self.text.as_bytes())
             .map(Arc::new)
             .map_err(|problems| problems.render(RenderStyle::Plain))
     }
 
     /// Checks what the case demands of the program's words. Line breaks in `output` do not matter.
-    pub(crate) fn check_words(&self, output: &str) -> Result<(), Failed> {
+    pub(crate) fn check_words(&self, output: &str) -> Result<(), String> {
         let text = output.split_whitespace().collect::<Vec<_>>().join(" ");
         if let Some(words) = self.notes("says").find(|words| !text.contains(words)) {
             return Err(format!("the output must say `{words}`:\n{output}"));
@@ -96,7 +96,7 @@ impl Case {
     }
 
     /// Checks what the case demands of the events that `--verbose` prints.
-    pub(crate) fn check_messages(&self, scenario: &Arc<Scenario>) -> Result<(), Failed> {
+    pub(crate) fn check_messages(&self, scenario: &Arc<Scenario>) -> Result<(), String> {
         if self.notes("verbose").next().is_none() {
             return Ok(());
         }
@@ -110,7 +110,7 @@ impl Case {
     }
 
     /// Checks the categories that the case demands of its events.
-    pub(crate) fn check_categories(&self, scenario: &Arc<Scenario>) -> Result<(), Failed> {
+    pub(crate) fn check_categories(&self, scenario: &Arc<Scenario>) -> Result<(), String> {
         if self.notes("category").next().is_none() {
             return Ok(());
         }
@@ -141,7 +141,7 @@ impl Case {
 
     /// Checks that the case has claims or expectations, and that they hold in `run`, which has the
     /// case's own seed, and with other seeds.
-    pub(crate) fn check_rule(&self, scenario: &Arc<Scenario>, run: &RunText) -> Result<(), Failed> {
+    pub(crate) fn check_rule(&self, scenario: &Arc<Scenario>, run: &RunText) -> Result<(), String> {
         if run.report.findings.is_empty() {
             return Err("the case states no rule: give it a `claim` or an `expect`".to_owned());
         }

@@ -26,6 +26,7 @@ mod search;
 mod settings;
 mod snapshot;
 mod time;
+mod timeline;
 mod typed_line;
 mod typing;
 

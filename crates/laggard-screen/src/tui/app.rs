@@ -37,13 +37,14 @@ use super::{
         watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
     },
     frame::draw::{is_large_enough, present},
-    game::{self, GameScreen, ProgressFile},
+    game::{self, GameScreen},
     keys::{self, Action, KeymapLayer, lookup},
     state::{Effect, Exercise, Motion, Ui, refusal},
 };
 use crate::{
     course::bookmark::{BookmarkWriter, OpenLesson},
     presets::{builtin_levels, find_in_place_of},
+    tui::files::progress::ProgressFile,
 };
 
 /// The time between two frames while only the clock moves, which shows tenths of a second.

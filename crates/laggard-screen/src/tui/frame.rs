@@ -4,6 +4,7 @@
 //! header     the title, the tab_bar, the clock and the rules of the cluster
 //!            the current view, which is a widget of laggard-widgets, or a panel
 //! footer     caption   what has just happened, with a tip from the coach
+//!            question  the choices of a lesson, and the votes
 //!            notice    the response to the last key
 //! key_line   the keys that are useful now, which the coach chooses too
 //! ```
@@ -22,4 +23,5 @@ pub(super) mod header;
 pub(super) mod key_line;
 pub(super) mod lab_stage;
 pub(crate) mod notice;
+pub(super) mod question;
 mod tab_bar;

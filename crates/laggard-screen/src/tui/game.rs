@@ -5,7 +5,6 @@
 //! draw       one frame                        animation      the script between two turns
 //! rows       the rows of each part            menu           the choices
 //! text       paragraphs and the log           join_page      the QR code for a class
-//! lines      the game for `--linear`          progress_file  the solved levels
 //! ```
 
 mod animation;
@@ -14,7 +13,6 @@ mod draw;
 mod join_page;
 mod lines;
 mod menu;
-mod progress_file;
 mod rows;
 mod state;
 mod text;
@@ -24,5 +22,4 @@ mod tests;
 
 pub use app::run;
 pub use lines::{on_line, page_text};
-pub use progress_file::ProgressFile;
 pub use state::{GameClass, GameScreen};

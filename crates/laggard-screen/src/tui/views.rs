@@ -1,10 +1,9 @@
-//! The views and the pages. Each has a file or a folder here, with its reactions to keys and to
-//! the mouse.
+//! The views and the pages, with their reactions to keys and to the mouse. Those of the Timeline are
+//! in `act`, because they depend on the frame.
 
 mod compare;
 mod events;
 mod join;
-mod timeline;
 
 use laggard_view::Snapshot;
 use ratatui::layout::Position;

@@ -1,4 +1,4 @@
-//! The integration tests of `laggard-live`. The tests of the engine are in `laggard-engine-tests`.
+//! The integration tests of `laggard-session`. The tests of the engine are in `laggard-engine-tests`.
 
 mod actor;
 mod cost;

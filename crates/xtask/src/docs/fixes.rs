@@ -2,7 +2,7 @@
 
 use laggard_explain::{
     cause::CauseKind,
-    fixes::{Evidence, FIX_TABLE, FixEntry, Platform},
+    fixes::{Evidence, FIX_TABLE, FixEntry, FixPlatform},
 };
 use laggard_support::{
     distinct,
@@ -21,7 +21,7 @@ pub(super) fn parts() -> Vec<Part> {
         Part::new(PAGE, "lacking", lacking()),
         Part::new(PAGE, "not-simulated", not_simulated()),
     ];
-    for platform in Platform::iter().filter(|platform| platform.is_real_system()) {
+    for platform in FixPlatform::iter().filter(|platform| platform.is_real_system()) {
         let marker = format!("words of {}", platform.title());
         parts.push(Part::new(page_of(platform), &marker, wordings(platform)));
     }
@@ -29,14 +29,14 @@ pub(super) fn parts() -> Vec<Part> {
 }
 
 /// Returns the page of a real system.
-fn page_of(platform: Platform) -> &'static str {
+fn page_of(platform: FixPlatform) -> &'static str {
     match platform {
-        Platform::Postgres | Platform::Patroni => "docs/postgresql.md",
-        Platform::Mariadb | Platform::Mysql => "docs/mysql.md",
-        Platform::Redis => "docs/redis.md",
-        Platform::Mongodb => "docs/mongodb.md",
-        Platform::Cassandra => "docs/cassandra.md",
-        Platform::Couchdb => "docs/couchdb.md",
+        FixPlatform::Postgres | FixPlatform::Patroni => "docs/postgresql.md",
+        FixPlatform::Mariadb | FixPlatform::Mysql => "docs/mysql.md",
+        FixPlatform::Redis => "docs/redis.md",
+        FixPlatform::Mongodb => "docs/mongodb.md",
+        FixPlatform::Cassandra => "docs/cassandra.md",
+        FixPlatform::Couchdb => "docs/couchdb.md",
         _ => "docs/documented-systems.md",
     }
 }
@@ -94,8 +94,8 @@ fn fixes() -> String {
 
 /// Returns the systems that have a fix, or for a general fix those that lack it.
 fn systems(entry: &FixEntry) -> String {
-    let has = |platform: Platform| entry.systems.contains_key(&platform);
-    if !has(Platform::Application) && !has(Platform::Other) {
+    let has = |platform: FixPlatform| entry.systems.contains_key(&platform);
+    if !has(FixPlatform::Application) && !has(FixPlatform::Other) {
         return join(entry.systems.keys().map(|it| it.title()), ", ");
     }
     if entry.lacking.is_empty() {
@@ -106,7 +106,7 @@ fn systems(entry: &FixEntry) -> String {
 }
 
 /// Returns a table with the words of a real system, and how far they were checked.
-fn wordings(platform: Platform) -> String {
+fn wordings(platform: FixPlatform) -> String {
     let mut table = Table::new(&["fix", "words", "evidence"]);
     for entry in &FIX_TABLE.fixes {
         let Some(wording) = entry.systems.get(&platform) else {

@@ -3,5 +3,6 @@
 mod circles;
 mod forms;
 mod imports;
+mod layers;
 mod outline;
 mod tokens;

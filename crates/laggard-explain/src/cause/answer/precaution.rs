@@ -6,7 +6,7 @@ use laggard_sim::action::{ConsistencyLevel, ReadConsistency};
 use super::{form::AnswerForm, select::Story};
 use crate::{
     cause::{CauseLine, Observation},
-    fixes::Platform,
+    fix_platform::FixPlatform,
 };
 
 impl Story<'_> {
@@ -23,8 +23,8 @@ impl Story<'_> {
             | AnswerForm::TwoLeaders { .. }
                 if self.has_condition() =>
             {
-                Some(match Platform::of(simulation.scenario()) {
-                    Platform::DynamodbGlobal if has_separate_regions => {
+                Some(match FixPlatform::of(simulation.scenario()) {
+                    FixPlatform::DynamodbGlobal if has_separate_regions => {
                         "Under multi-Region eventual consistency, each Region checks a condition only against its own copy."
                     }
                     _ if has_separate_regions => {

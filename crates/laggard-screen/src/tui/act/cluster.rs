@@ -1,6 +1,6 @@
 //! Operations of clients, and partitions, and faults of replicas and messages.
 
-use laggard_explain::fixes::{FIX_TABLE, Platform};
+use laggard_explain::fixes::{FIX_TABLE, FixPlatform};
 use laggard_session::SessionRequest;
 use laggard_sim::{
     MessageId,
@@ -142,7 +142,7 @@ impl Ui {
         if policy.is_none_or(|policy| policy.monitors().is_none()) {
             return Ok(self.promote_by(PromotionMethod::Hand, snapshot));
         }
-        let platform = Platform::of(snapshot.run().simulation().scenario());
+        let platform = FixPlatform::of(snapshot.run().simulation().scenario());
         let entries = PROMOTIONS.map(|(method, label, effect)| {
             let text = match FIX_TABLE.monitored_promotion(method, platform) {
                 Some(command) => format!("{effect} ({command})"),

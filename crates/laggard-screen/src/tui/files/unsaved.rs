@@ -10,7 +10,7 @@ use super::{
     save::{self, SaveError, SessionFile},
 };
 use crate::tui::{
-    game::ProgressFile,
+    files::progress::ProgressFile,
     state::{Assignment, Exercise, Ui},
 };
 

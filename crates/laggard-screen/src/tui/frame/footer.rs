@@ -43,13 +43,11 @@ use super::{
     caption::{self, Caption},
     coach,
     notice::Notice,
+    question::{QuestionLines, QuestionRoom, QuestionWidget},
 };
 use crate::{
     course::lessons::opening_story,
-    tui::{
-        panels::{QuestionLines, QuestionRoom, QuestionWidget},
-        state::{FooterHeight, FooterSpace, LastFrame, StatusLine, Ui, View},
-    },
+    tui::state::{FooterHeight, FooterSpace, LastFrame, StatusLine, Ui, View},
 };
 
 /// An exported frame has no status row.

@@ -9,7 +9,7 @@ use laggard_sim::ReplicaView;
 use laggard_support::text::join;
 use laggard_widgets::role_label::RoleLabel;
 
-use super::ProgressFile;
+use crate::tui::files::progress::ProgressFile;
 
 /// The key and the word for a choice that has no number.
 pub(super) struct Shortcut {

@@ -16,8 +16,11 @@ use laggard_term::{
 use laggard_view::{Snapshot, SnapshotSeries};
 use ratatui::layout::{Position, Rect};
 
-use super::{ProgressFile, animation::ScriptAnimation};
-use crate::tui::state::{ColourAssignment, Motion};
+use super::animation::ScriptAnimation;
+use crate::tui::{
+    files::progress::ProgressFile,
+    state::{ColourAssignment, Motion},
+};
 
 /// One step of scrolling moves the text by this many lines.
 const SCROLL_LINES: usize = 3;

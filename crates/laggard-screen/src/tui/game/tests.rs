@@ -18,10 +18,11 @@ use ratatui::{
     layout::Rect,
 };
 
-use super::{GameScreen, ProgressFile, app::GameApp, draw::draw, page_text};
+use super::{GameScreen, app::GameApp, draw::draw, page_text};
 use crate::{
     presets::{builtin_level, builtin_level_names},
     tui::{
+        files::progress::ProgressFile,
         state::Motion,
         tests::{
             contrast::{MEASURABLE_THEMES, check_contrast},

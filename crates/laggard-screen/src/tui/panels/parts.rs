@@ -10,7 +10,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 /// Marks the chosen row of a list.
-pub(super) const MARK: &str = "► ";
+pub(crate) const MARK: &str = "► ";
 
 /// Returns a rule with a title at its left end, and a note at its right end if both fit `width`.
 pub(in crate::tui) fn titled_rule(

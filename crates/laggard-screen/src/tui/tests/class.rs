@@ -346,7 +346,7 @@ fn the_picture_of_the_gallery_is_what_the_program_draws() {
     }
     assert!(
         fs::read_to_string(&path).unwrap_or_default() == drawn,
-        "UPDATE_DOCS=1 cargo test -p laggard --lib class"
+        "UPDATE_DOCS=1 cargo test -p laggard-screen --lib class"
     );
 }
 

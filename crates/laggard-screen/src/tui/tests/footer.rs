@@ -11,7 +11,10 @@ use ratatui::{
 use super::driver::{Driver, rows};
 use crate::{
     presets::builtin_presets,
-    tui::{frame::lab_stage, panels::QuestionWidget, state::LastFrame},
+    tui::{
+        frame::{lab_stage, question::QuestionWidget},
+        state::LastFrame,
+    },
 };
 
 /// A lower screen has no blank row above its text.

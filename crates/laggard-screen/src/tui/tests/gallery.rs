@@ -1,5 +1,5 @@
 //! Draws the pictures of the book that need key presses.
-//! `RUNS=all UPDATE_DOCS=1 cargo test -p laggard --lib gallery` writes them again.
+//! `RUNS=all UPDATE_DOCS=1 cargo test -p laggard-screen --lib gallery` writes them again.
 
 use std::{env, fs, time::Duration};
 
@@ -263,7 +263,7 @@ pub(crate) fn check_drawn(file: &str, drawn: &str) {
         let known = fs::read_to_string(&path).unwrap_or_default();
         assert!(
             known == drawn,
-            "{file} is old: RUNS=all UPDATE_DOCS=1 cargo test -p laggard --lib gallery"
+            "{file} is old: RUNS=all UPDATE_DOCS=1 cargo test -p laggard-screen --lib gallery"
         );
     }
 }

@@ -1,5 +1,5 @@
 //! Draws the pictures of the lab, which need Python.
-//! `UPDATE_DOCS=1 cargo test -p laggard --lib own_replica -- --ignored` writes them again.
+//! `UPDATE_DOCS=1 cargo test -p laggard-screen --lib own_replica -- --ignored` writes them again.
 
 use std::{fs, sync::Arc};
 

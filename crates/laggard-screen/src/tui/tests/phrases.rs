@@ -44,7 +44,8 @@ fn selected_by(phrase: &str, driver: &mut Driver) -> String {
 
 #[test]
 fn each_phrase_selects_its_row() {
-    let text = fs::read_to_string(repository().join("src/tui/tests/phrases.yaml"));
+    let text =
+        fs::read_to_string(repository().join("crates/laggard-screen/src/tui/tests/phrases.yaml"));
     let scenes: Vec<Scene> = serde_yaml::from_str(&text.expect("the phrases")).expect("scenes");
     let mut wrong = Vec::new();
     for scene in scenes {

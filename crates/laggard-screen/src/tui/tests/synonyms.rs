@@ -39,7 +39,7 @@ const OTHER_TERMS: [&str; 3] = ["spread by gossip", "[direct] gossip", "running(
 
 #[test]
 fn no_stored_picture_uses_a_second_name_for_a_thing() {
-    let folder = repository().join("src/tui/tests/snapshots");
+    let folder = repository().join("crates/laggard-screen/src/tui/tests/snapshots");
     for entry in fs::read_dir(folder).expect("the stored pictures") {
         let path = entry.expect("an entry").path();
         let mut text = fs::read_to_string(&path).expect("text").to_lowercase();

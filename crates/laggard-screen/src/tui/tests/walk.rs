@@ -5,8 +5,8 @@
 //! starts and in how often they choose each gesture.
 //!
 //! ```text
-//! RUNS=more cargo test --lib walk::        more walks
-//! LAW=colour cargo test --lib walk::       only the laws whose name contains a word
+//! RUNS=more cargo test -p laggard-screen --lib walk::        more walks
+//! LAW=colour cargo test -p laggard-screen --lib walk::       only the laws whose name contains a word
 //! .ci/run soak walk 10min                  many seeds, in an optimised build
 //! ```
 

@@ -1,4 +1,4 @@
-//! The files of a crate do not import from each other in a circle. This is rule 6 of the import rules
+//! The files and the top folders of a crate do not import from each other in a circle. This is rule 6 of the import rules
 //! in `docs/architecture.md`.
 //!
 //! A file imports a name if it has a `use` or a path for it outside `#[cfg(test)]`. A re-export alone
@@ -29,6 +29,14 @@ const EXCEPTIONS: &[Exception] = &[
         importers: "src/cli/input.rs",
         imported: "src/cli/native/measured.rs",
     },
+];
+
+/// The crates whose top folders may import from each other.
+const INTERWOVEN: [&str; 4] = [
+    "src/",
+    "crates/laggard-history/",
+    "crates/laggard-preset/",
+    "crates/laggard-sim/",
 ];
 
 const ADVICE: &str = "help: move what these files share into a module below all of them, or pass \
@@ -68,26 +76,44 @@ fn no_files_import_from_each_other_in_a_circle() {
 
 /// Two folders can import from each other although no files do.
 #[test]
-fn causes_and_reruns_take_nothing_from_each_other() {
-    let is_in = |file: &str, module| file.contains(&format!("laggard-explain/src/{module}"));
-    for (importer, imported) in imports_of_workspace() {
-        for (one, other) in [("cause", "rerun"), ("rerun", "cause")] {
-            if let Some(file) = imported.keys().find(|file| is_in(file, other)) {
-                assert!(!is_in(&importer, one), "{importer} needs {file}\n{ADVICE}");
-            }
-        }
-    }
+fn no_folders_import_from_each_other_in_a_circle() {
+    let mut imports = imports_of_workspace();
+    imports.retain(|file, _| !INTERWOVEN.iter().any(|folder| file.starts_with(folder)));
+    let mut circles = describe_circles(&between_folders(&imports, "/src/"));
+    circles.extend(describe_circles(&between_folders(&imports, "/src/tui/")));
+    assert!(circles.is_empty(), "\n{}\n\n{ADVICE}", circles.join("\n\n"));
+}
+
+#[test]
+fn a_planted_circle_of_folders_is_found() {
+    let imports = imports_in(&[
+        ("src/lib.rs", "mod a; mod b;"),
+        (
+            "src/a.rs",
+            "mod low; pub use low::Low; struct A(crate::b::B);",
+        ),
+        ("src/a/low.rs", "pub struct Low;"),
+        ("src/b.rs", "pub struct B(crate::a::Low);"),
+    ]);
+    assert!(describe_circles(&imports).is_empty());
+    let expected = "These form a circle:
+  src/a takes `crate::b::B` from src/b
+  src/b takes `crate::a::Low` from src/a";
+    assert_eq!(
+        describe_circles(&between_folders(&imports, "src/")),
+        [expected]
+    );
 }
 
 #[test]
 fn a_planted_circle_is_found_through_aliases_and_reexports() {
-    let circles = circles_in(&[
+    let circles = describe_circles(&imports_in(&[
         ("src/lib.rs", "mod a; mod b; pub use b::B as Renamed;"),
         ("src/a.rs", "use crate::{Renamed, b::{self}}; pub struct A;"),
         ("src/b.rs", "mod c; pub use c::B;"),
         ("src/b/c.rs", "pub struct B(super::super::a::A);"),
-    ]);
-    let expected = "These files form a circle:
+    ]));
+    let expected = "These form a circle:
   src/a.rs takes `crate::Renamed` from src/b/c.rs
   src/b/c.rs takes `super::super::a::A` from src/a.rs";
     assert_eq!(circles, [expected]);
@@ -99,11 +125,11 @@ fn tests_comments_and_imports_from_a_parent_close_no_circle() {
         #[cfg(test)] impl<T, U> B { fn f(_: crate::a::A) {} }
         #[cfg(test)] mod tests;
         pub struct B(crate::Root);";
-    let circles = circles_in(&[
+    let circles = describe_circles(&imports_in(&[
         ("src/lib.rs", "mod a; mod b; struct Root(a::A);"),
         ("src/a.rs", "pub struct A(crate::b::B);"),
         ("src/b.rs", b),
-    ]);
+    ]));
     assert!(circles.is_empty(), "{circles:?}");
 }
 
@@ -126,13 +152,37 @@ impl Exception {
     }
 }
 
-/// Describes the circles of a crate that consists of these files, each with its code.
-fn circles_in(files: &[(&str, &str)]) -> Vec<String> {
+/// Joins the imports of each folder right below `parent`. The file `a.rs` belongs to the folder `a`.
+fn between_folders(imports: &Imports, parent: &str) -> Imports {
+    let mut joined = Imports::new();
+    for (file, imported) in imports {
+        let Some(importer) = folder_below(parent, file) else {
+            continue;
+        };
+        let taken = joined.entry(importer.to_owned()).or_default();
+        for (origin, path) in imported {
+            if let Some(folder) = folder_below(parent, origin)
+                && folder != importer
+            {
+                taken.insert(folder.to_owned(), path.clone());
+            }
+        }
+    }
+    joined
+}
+
+fn folder_below<'a>(parent: &str, file: &'a str) -> Option<&'a str> {
+    let start = file.find(parent)? + parent.len();
+    Some(&file[..start + file[start..].find(['/', '.'])?])
+}
+
+/// Returns the imports of a crate that consists of these files, each with its code.
+fn imports_in(files: &[(&str, &str)]) -> Imports {
     let sources = files
         .iter()
         .map(|&(file, code)| (file.to_owned(), code.to_owned()))
         .collect();
-    describe_circles(&imports_of_crate("src/lib.rs", &sources))
+    imports_of_crate("src/lib.rs", &sources)
 }
 
 fn imports_of_workspace() -> Imports {
@@ -160,7 +210,7 @@ fn describe_circles(imports: &Imports) -> Vec<String> {
             let path = &imports[*importer][*imported];
             format!("  {importer} takes `{path}` from {imported}")
         });
-        format!("These files form a circle:\n{}", join(steps, "\n"))
+        format!("These form a circle:\n{}", join(steps, "\n"))
     };
     search.circles.iter().map(describe).collect()
 }

@@ -1,7 +1,7 @@
 //! Types the keys of a soak's reports again, which shows within seconds what a change has mended.
 //!
 //! ```text
-//! REPORT=target/soak/reports/1.txt cargo test --lib walk::replay -- --nocapture
+//! REPORT=target/soak/reports/1.txt cargo test -p laggard-screen --lib walk::replay -- --nocapture
 //! ```
 
 use std::{env, fs};

@@ -21,7 +21,7 @@ use crate::tui::{
 };
 
 impl Ui {
-    pub(super) fn on_timeline_action(
+    pub(crate) fn on_timeline_action(
         &mut self,
         action: Action,
         snapshot: &Snapshot,
@@ -144,7 +144,7 @@ impl Ui {
     }
 
     /// Selects the replica whose name is under the mouse, or chooses the row there.
-    pub(super) fn click_diagram(
+    pub(crate) fn click_diagram(
         &mut self,
         at: Position,
         snapshot: &Snapshot,
@@ -162,7 +162,7 @@ impl Ui {
         Some(effects)
     }
 
-    pub(super) fn scroll_diagram(&mut self, by: isize) {
+    pub(crate) fn scroll_diagram(&mut self, by: isize) {
         if let Some(layout) = &self.frame.diagram {
             self.views.timeline.diagram.top = layout.scrolled(by);
         }

@@ -25,13 +25,13 @@ use ratatui::{
     style::Modifier,
     text::{Line, Span},
 };
-use tiles::Tile;
 
-use super::parts::MARK;
+use super::caption::Caption;
 use crate::tui::{
-    frame::caption::Caption,
+    panels::parts::MARK,
     state::{Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
 };
+use tiles::Tile;
 
 const CORRECT: &str = " (correct)";
 /// The columns of the mark before a choice.

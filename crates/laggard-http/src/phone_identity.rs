@@ -28,7 +28,7 @@ pub(crate) fn find_participant(
     Ok(participant.cloned())
 }
 
-pub(super) fn require_participant(
+pub(crate) fn require_participant(
     class: &Classroom,
     headers: &HeaderMap,
 ) -> HttpResult<Participant> {

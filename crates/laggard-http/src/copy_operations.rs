@@ -9,7 +9,7 @@ use laggard_sim::SimTime;
 use tokio::sync::watch;
 
 /// A phone lists this many operations.
-pub(super) const MAX_OPERATIONS: usize = 5;
+pub(crate) const MAX_OPERATIONS: usize = 5;
 
 /// The operations of each participant, keyed by the participant's number, newest first.
 #[derive(Debug, Default)]
@@ -17,19 +17,19 @@ pub(crate) struct CopyOperations(watch::Sender<BTreeMap<u32, Vec<ListedOperation
 
 /// An operation in the list on a phone.
 #[derive(Debug, Clone)]
-pub(super) struct ListedOperation {
-    pub(super) operation: RunOperation,
-    pub(super) is_own_key: bool,
+pub(crate) struct ListedOperation {
+    pub(crate) operation: RunOperation,
+    pub(crate) is_own_key: bool,
     /// The virtual time of the main run. The copy that holds participants' own keys has another
     /// clock.
-    pub(super) at: SimTime,
+    pub(crate) at: SimTime,
     /// The value of [`ClassState::run_version`] when the operation ran.
-    pub(super) run_version: u64,
+    pub(crate) run_version: u64,
 }
 
 impl CopyOperations {
     /// Remembers an operation, and forgets the participants who have left.
-    pub(super) fn add(&self, participant: u32, operation: ListedOperation, class: &ClassState) {
+    pub(crate) fn add(&self, participant: u32, operation: ListedOperation, class: &ClassState) {
         self.0.send_modify(|all| {
             if !all.contains_key(&participant) {
                 all.retain(|number, _| class.present().any(|present| present.number == *number));
@@ -41,7 +41,7 @@ impl CopyOperations {
     }
 
     /// Returns a participant's operations since the last undo or change of preset.
-    pub(super) fn of(&self, participant: u32, class: &ClassState) -> Vec<ListedOperation> {
+    pub(crate) fn of(&self, participant: u32, class: &ClassState) -> Vec<ListedOperation> {
         let all = self.0.borrow();
         let Some(own) = all.get(&participant) else {
             return Vec::new();
@@ -53,7 +53,7 @@ impl CopyOperations {
     }
 
     /// Returns a receiver that is notified of every new operation.
-    pub(super) fn follow(&self) -> watch::Receiver<BTreeMap<u32, Vec<ListedOperation>>> {
+    pub(crate) fn follow(&self) -> watch::Receiver<BTreeMap<u32, Vec<ListedOperation>>> {
         self.0.subscribe()
     }
 }

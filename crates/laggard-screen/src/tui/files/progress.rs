@@ -19,7 +19,7 @@ const IS_IN_PAGE: bool = !cfg!(feature = "native");
 
 /// The reason why the player's progress was not saved.
 #[derive(Debug, Error)]
-pub(super) enum ProgressSaveError {
+pub(crate) enum ProgressSaveError {
     #[error("Your progress is not saved: set HOME or XDG_STATE_HOME.")]
     NoStateFolder,
     #[error("Your progress is not saved: {} ({}).", describe_io_error(.source), .path.display())]
@@ -75,7 +75,7 @@ impl ProgressFile {
     /// # Errors
     ///
     /// Fails if the file cannot be written. A damaged file is left as it is.
-    pub(super) fn save(&mut self, progress: &GameProgress) -> Result<(), ProgressSaveError> {
+    pub(crate) fn save(&mut self, progress: &GameProgress) -> Result<(), ProgressSaveError> {
         if self.latest == *progress {
             return Ok(());
         }

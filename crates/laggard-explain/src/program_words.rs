@@ -23,17 +23,17 @@ pub(crate) fn value_text(value: &Value) -> String {
 }
 
 /// Returns `"green" or "red"`. `None` stands for no value.
-pub(super) fn choice_text(values: &[Option<&Value>]) -> String {
+pub(crate) fn choice_text(values: &[Option<&Value>]) -> String {
     let text = |value: Option<&Value>| value.map_or_else(|| "nothing".to_owned(), value_text);
     join(values.iter().copied().map(text), " or ")
 }
 
 /// Returns the one value that a program shows or has returned, or `nothing`.
-pub(super) fn state_text(state: &KeyState) -> String {
+pub(crate) fn state_text(state: &KeyState) -> String {
     choice_text(&[state.versions().first().map(|version| &version.value)])
 }
 
-pub(super) fn replica_list(run: &Timeline, nodes: &[NodeId]) -> String {
+pub(crate) fn replica_list(run: &Timeline, nodes: &[NodeId]) -> String {
     prose_list(run.simulation().names().nodes(nodes).iter(), MAX_NAMES)
 }
 
@@ -42,12 +42,12 @@ pub(crate) fn author(run: &Timeline, operation: &RunOperation) -> String {
     RunWords::new(run, operation.key).author(operation)
 }
 
-pub(super) fn contact(run: &Timeline, operation: &RunOperation) -> String {
+pub(crate) fn contact(run: &Timeline, operation: &RunOperation) -> String {
     in_prose(&RunWords::new(run, operation.key).contact(operation))
 }
 
 /// Returns `Ann's write of "green" at oslo`, for the middle of a sentence.
-pub(super) fn write_text(run: &Timeline, version: &Version) -> String {
+pub(crate) fn write_text(run: &Timeline, version: &Version) -> String {
     let value = value_text(&version.value);
     match writer(run, version.id) {
         Some(write) => format!(
@@ -71,7 +71,7 @@ pub(crate) fn written(operation: &RunOperation) -> Option<&Arc<Version>> {
 }
 
 /// Returns the latest write of one of the `values` to `key`.
-pub(super) fn latest_write(
+pub(crate) fn latest_write(
     run: &Timeline,
     key: KeyId,
     values: &[Option<&Value>],
