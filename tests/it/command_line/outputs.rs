@@ -183,7 +183,7 @@ fn the_extension_implies_the_format_and_a_refused_command_keeps_the_file() {
 #[test]
 fn only_one_module_writes_output_files() {
     /// The others append to files, or choose names that none of the user's files has.
-    const WRITERS: [&str; 10] = [
+    const WRITERS: [&str; 11] = [
         "laggard-support/src/files",
         "laggard-support/src/log_file",
         "laggard-session/src/journal",
@@ -193,6 +193,7 @@ fn only_one_module_writes_output_files() {
         "laggard-postgres/src/standbys/servers",
         "laggard-program/src/isolation",
         "laggard-real/",
+        "laggard-transcript/",
         "xtask/",
     ];
     let sources = ["src/**/*.rs", "crates/*/src/**/*.rs"];

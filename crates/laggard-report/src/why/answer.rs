@@ -32,6 +32,11 @@ pub struct WhyAnswer {
 }
 
 impl WhyAnswer {
+    /// Answers the question `what` at the playhead of `timeline`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `what` names nothing that can be explained.
     pub fn of(timeline: &mut Timeline, what: &str, scope: FixScope) -> Result<Self, WhyError> {
         // The question may rewind the run, which hides its later operations.
         let simplifications = laggard_explain::simplification_lines(timeline);

@@ -79,6 +79,7 @@ impl<'a> LineJson<'a> {
 }
 
 impl<'a> WhyJson<'a> {
+    #[must_use]
     pub fn with_cause(mut self, cause: Option<&'a Cause>) -> Self {
         self.cause = cause.map(|cause| CauseJson {
             answer: cause.answer.sentences(),
@@ -89,6 +90,7 @@ impl<'a> WhyJson<'a> {
         self
     }
 
+    #[must_use]
     pub fn with_calls(mut self, calls: &'a [NotableCall], names: &DisplayNames) -> Self {
         self.calls = calls
             .iter()
