@@ -24,7 +24,7 @@ use std::sync::Arc;
 use laggard_sim::SimTime;
 pub use model::{
     Actor, ActorState, Arrow, Banner, Content, Diagram, Effect, Fate, Label, Lifeline, Operation,
-    Order, Presence, Row, Sign, State,
+    Order, Presence, Row, Sign, State, Values,
 };
 pub use order::{CausalPast, ClockedEvent, VectorClock};
 pub(crate) use recorder::Recorder;

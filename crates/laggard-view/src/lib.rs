@@ -31,6 +31,7 @@ mod forecast;
 mod goal;
 mod highlights;
 mod incident;
+mod maskable;
 mod notification;
 mod paused;
 mod reload_report;
@@ -47,6 +48,7 @@ pub use comparison::{CompareWith, ComparisonError, ComparisonRun};
 pub use forecast::{Forecast, Forecaster};
 pub use goal::{GoalAttempt, GoalProgress, check_goal};
 pub use incident::{Incident, IncidentKind, incident_of_read};
+pub use maskable::Maskable;
 pub use notification::Notification;
 pub use paused::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use reload_report::ReloadReport;
@@ -66,7 +68,7 @@ pub use snapshot::{
     events::{MAX_EVENTS, events_since},
     freshness::ReplicaFreshness,
     highlight::{Alarm, Announcement, Highlight, Highlights, Place, Topic},
-    masked::{Maskable, MaskedReplica},
+    masked::MaskedReplica,
     mitigation::{Mitigation, MitigationKind},
     question_outcome::correct_answer,
     repairs::ComingRepair,

@@ -150,7 +150,7 @@ pub struct Snapshot {
 ///
 /// While the script asks a question, its methods leave out what would answer it: the verdicts, the
 /// future, and the value of [one replica](Self::hidden_replica) or [cache](Self::hidden_cache). So
-/// a value comes as an `Option` or as a [`Maskable`](masked::Maskable):
+/// a value comes as an `Option` or as a [`Maskable`](crate::Maskable):
 ///
 /// ```
 /// fn is_empty(snapshot: &laggard_view::MaskedSnapshot, node: laggard_sim::NodeId) -> Option<bool> {
@@ -505,7 +505,7 @@ impl MaskedSnapshot {
     pub fn chart(&self) -> Arc<KeyChart> {
         let mut chart = self.whole_chart();
         if let Some(hidden) = self.hidden_ribbon() {
-            Arc::make_mut(&mut chart).hide_changes_of(hidden);
+            Arc::make_mut(&mut chart).hide_values_of(hidden);
         }
         chart
     }

@@ -79,8 +79,6 @@ pub struct DiagramPicture<'a> {
     emphasis: Emphasis,
     /// The actors whose names are marked.
     marked: Vec<Actor>,
-    /// The actor whose values would give away the answer to a question.
-    hidden: Option<Actor>,
     /// The heading of the text at the right, and that text for some rows.
     margin: (Line<'static>, BTreeMap<usize, Line<'static>>),
     /// The forms of the last line, the longest first.
@@ -160,7 +158,6 @@ impl<'a> DiagramPicture<'a> {
             top: None,
             first_row: None,
             marked: Vec::new(),
-            hidden: None,
             margin: (Line::default(), BTreeMap::new()),
             footer: Vec::new(),
             has_times: false,

@@ -112,7 +112,7 @@ impl<'a> Ribbons<'a> {
         let mut nodes: Vec<NodeId> = self.snapshot.node_ids().collect();
         if 2 * nodes.len() > usize::from(height) {
             let has_value =
-                |holding: &Holding| holding.held.as_ref().is_some_and(|held| !held.is_empty());
+                |holding: &Holding| holding.shown().is_some_and(|held| !held.is_empty());
             nodes.retain(|node| {
                 self.snapshot.is_owner(*node) || chart.holdings[node.index()].iter().any(has_value)
             });
@@ -152,7 +152,7 @@ impl<'a> Ribbons<'a> {
             .flat_map(|holdings| holdings.iter().rev().take(RECENT_HOLDINGS));
         let held = recent
             .filter(|holding| holding.from.step <= end.step)
-            .filter_map(|holding| holding.held.as_ref());
+            .filter_map(Holding::shown);
         let siblings = held.map(|held| held.versions().len()).max().unwrap_or(1);
         let mut rows = Rows::new(&nodes, siblings, room.clone());
         rows.open_for_walls(room.end, |upper, lower| {

@@ -7,6 +7,7 @@ use laggard_sim::{
 };
 
 use super::key_chart::{Holding, KeyChart, MarkKind, OperationMark};
+use crate::maskable::Maskable;
 
 /// Records what each cache holds for `key`, if that has changed.
 pub(super) fn record_entries(simulation: &Simulation, key: KeyId, chart: &mut KeyChart) {
@@ -19,12 +20,7 @@ fn record_entry(simulation: &Simulation, cache: CacheId, key: KeyId, chart: &mut
     let is_on = simulation.settings().cache.is_some();
     let held = is_on.then(|| simulation.cached(cache, key).cloned().unwrap_or_default());
     let node = KeyChart::cache_node(cache);
-    if chart
-        .holdings_of(node)
-        .last()
-        .and_then(|last| last.held.as_ref())
-        == held.as_ref()
-    {
+    if chart.holdings_of(node).last().and_then(Holding::shown) == held.as_ref() {
         return;
     }
     let holding = |from, held| Holding {
@@ -39,7 +35,7 @@ fn record_entry(simulation: &Simulation, cache: CacheId, key: KeyId, chart: &mut
     if chart.holdings_of(node).is_empty() && beginning < now {
         chart.add_holding(node, holding(beginning, None));
     }
-    chart.add_holding(node, holding(now, held));
+    chart.add_holding(node, holding(now, held.map(Maskable::Shown)));
 }
 
 /// Records an event of the chart's key, which has happened at `position`.

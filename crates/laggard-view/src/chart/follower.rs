@@ -18,7 +18,10 @@ use super::{
     cache_recorder::{record_entries, record_event},
     key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark},
 };
-use crate::replayer::{Detail, Replayer};
+use crate::{
+    maskable::Maskable,
+    replayer::{Detail, Replayer},
+};
 
 /// The number of keys whose charts are kept.
 const MAX_CHARTS: usize = 3;
@@ -289,7 +292,7 @@ impl Follower {
         let status = self.replayer.simulation.status(node);
         let has_left = self.replayer.simulation.membership(node) == Membership::Left;
         if let Some(last) = holdings.last()
-            && let Some(old) = &last.held
+            && let Some(old) = last.shown()
             && old == held
             && old.is_expired() == held.is_expired()
             && last.status == status
@@ -299,7 +302,7 @@ impl Follower {
         }
         let holding = Holding {
             from: self.replayer.simulation.position(),
-            held: Some(held.clone()),
+            held: Some(Maskable::Shown(held.clone())),
             status,
             has_left,
         };

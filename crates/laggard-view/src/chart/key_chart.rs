@@ -14,6 +14,8 @@ use laggard_sim::{
     scenario::limits::MAX_CACHES,
 };
 
+use crate::maskable::Maskable;
+
 /// The limit for marks, cuts, disagreements and busy periods.
 const MAX_DETAILS: usize = 256;
 const MAX_EVENTS: usize = 4_096;
@@ -54,7 +56,7 @@ pub struct Holding {
     pub from: RunPosition,
     /// The versions that the replica held, or `None` if the chart has skipped this part of a long
     /// run.
-    pub held: Option<KeyState>,
+    pub held: Option<Maskable<KeyState>>,
     /// Whether the replica was up, crashed or otherwise impaired.
     pub status: NodeStatus,
     /// Whether the replica had left the cluster.
@@ -123,6 +125,16 @@ pub struct ChartEvent {
     pub node: Option<NodeId>,
 }
 
+impl Holding {
+    /// Returns the versions, unless they are skipped or hidden.
+    pub fn shown(&self) -> Option<&KeyState> {
+        match &self.held {
+            Some(Maskable::Shown(held)) => Some(held),
+            Some(Maskable::Hidden) | None => None,
+        }
+    }
+}
+
 impl KeyChart {
     /// Returns the id that stands for a cache in marks. No replica has it.
     pub fn cache_node(cache: CacheId) -> NodeId {
@@ -150,6 +162,13 @@ impl KeyChart {
         }
     }
 
+    fn holdings_mut(&mut self, node: NodeId) -> &mut Vec<Holding> {
+        match Self::cache_at(node) {
+            Some(cache) => &mut self.caches[cache.index()],
+            None => &mut self.holdings[node.index()],
+        }
+    }
+
     /// Returns the first time of the chart.
     pub fn beginning(&self) -> SimTime {
         let first = self.holdings.first().and_then(|holdings| holdings.first());
@@ -172,10 +191,7 @@ impl KeyChart {
     }
 
     pub(super) fn add_holding(&mut self, node: NodeId, holding: Holding) {
-        let holdings = match Self::cache_at(node) {
-            Some(cache) => &mut self.caches[cache.index()],
-            None => &mut self.holdings[node.index()],
-        };
+        let holdings = self.holdings_mut(node);
         let now = holding.from.time;
         holdings.push(holding);
         if holdings.len() > MAX_HOLDINGS {
@@ -237,9 +253,16 @@ impl KeyChart {
         }
     }
 
-    /// Leaves only the operations and the changes of the others busy, because the axis would tell
-    /// whether something has reached `hidden`.
-    pub(crate) fn hide_changes_of(&mut self, hidden: NodeId) {
+    /// Removes the values of `hidden` and the times at which they changed. Only the operations and
+    /// the changes of the others stay busy, because the axis would tell whether something has
+    /// reached it.
+    pub(crate) fn hide_values_of(&mut self, hidden: NodeId) {
+        let holdings = self.holdings_mut(hidden);
+        for held in holdings.iter_mut().flat_map(|holding| &mut holding.held) {
+            *held = Maskable::Hidden;
+        }
+        holdings.dedup_by_key(|it| (it.held.is_some(), it.status, it.has_left));
+
         let hidden = self.holdings_of(hidden);
         let lists = self.holdings.iter().chain(&self.caches);
         let others = lists.filter(|list| !std::ptr::eq(list.as_slice(), hidden));

@@ -81,7 +81,7 @@ fn seconds(count: u64) -> SimTime {
 
 fn values(chart: &KeyChart, node: usize) -> Vec<String> {
     let text = |holding: &Holding| {
-        let held = holding.held.as_ref().expect("no step is skipped");
+        let held = holding.shown().expect("no step is skipped");
         laggard_explain::sentences::values_text(held)
     };
     let mut values: Vec<String> = chart.holdings[node].iter().map(text).collect();
@@ -175,7 +175,7 @@ fn the_chart_of_a_long_busy_run_stays_small_and_ends_in_the_present_values() {
         assert!(chart.marks.is_empty() && chart.busy.len() <= 256);
         for (node, holdings) in timeline.simulation().node_ids().zip(&chart.holdings) {
             assert!(holdings.len() <= 1_024);
-            let last = holdings.last().and_then(|holding| holding.held.as_ref());
+            let last = holdings.last().and_then(Holding::shown);
             assert_eq!(last, Some(timeline.simulation().held(node, KEY)));
             let is_skipped = holdings.iter().any(|holding| holding.held.is_none());
             assert_eq!(is_skipped, second > 20);

@@ -123,9 +123,19 @@ pub enum Presence {
 pub struct Content {
     /// The key.
     pub key: KeyId,
-    /// One value, several siblings, or none if the key has no value. It is `None` for a cache without
-    /// an entry, and for a replica that keeps no copy of the key.
-    pub values: Option<Vec<Value>>,
+    /// Its values.
+    pub values: Values,
+}
+
+/// The values of a [`Content`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Values {
+    /// One value, several siblings, or none if the key has no value.
+    Held(Vec<Value>),
+    /// A cache has no entry, or a replica keeps no copy of the key.
+    Absent,
+    /// They would give away the answer to a question.
+    Hidden,
 }
 
 /// One event.
@@ -284,19 +294,32 @@ impl Content {
         let values = held.versions().iter().map(|version| version.value.clone());
         Self {
             key,
-            values: Some(values.collect()),
+            values: Values::Held(values.collect()),
         }
     }
 
-    /// Returns the values, which are none if there is no entry.
+    /// Returns the values, which are none if they are absent or hidden.
     pub fn held(&self) -> &[Value] {
-        self.values.as_deref().unwrap_or_default()
+        match &self.values {
+            Values::Held(values) => values,
+            Values::Absent | Values::Hidden => &[],
+        }
+    }
+
+    /// Returns true if a question hides the values.
+    pub fn is_hidden(&self) -> bool {
+        self.values == Values::Hidden
+    }
+
+    /// Returns true if this is `other`, or if it is hidden and has the same key.
+    pub(super) fn may_be(&self, other: &Self) -> bool {
+        self == other || (self.is_hidden() && self.key == other.key)
     }
 
     pub(super) fn single(key: KeyId, value: Value) -> Self {
         Self {
             key,
-            values: Some(vec![value]),
+            values: Values::Held(vec![value]),
         }
     }
 }
@@ -387,6 +410,15 @@ impl State {
         self.sides.separate(one, other)
     }
 
+    fn hide_values_of(self: &mut Arc<Self>, hidden: Actor) {
+        if let Some(state) = Arc::make_mut(self).actors.get_mut(&hidden) {
+            state.status = None;
+            for content in &mut state.contents {
+                content.values = Values::Hidden;
+            }
+        }
+    }
+
     /// Returns true if `actor` runs.
     pub fn is_up(&self, actor: Actor) -> bool {
         let state = self.actors.get(&actor);
@@ -408,9 +440,9 @@ impl Diagram {
             .map_or(&self.start, |above| &self.rows[above].state)
     }
 
-    /// Lets `hidden` seem to store whatever reaches it, and leaves out the losses of writes, so that no
-    /// row tells what it has kept.
-    pub(crate) fn hide_effects_at(&mut self, hidden: Actor) {
+    /// Removes the values of `hidden` and the losses of writes, and lets it seem to store whatever
+    /// reaches it, so that no row tells what it has kept.
+    pub(crate) fn hide_values_of(&mut self, hidden: Actor) {
         let is_loss = |(_, sign): &(Actor, Sign)| matches!(sign, Sign::Alarm(Some(_), _));
         while let Some(loss) = self
             .rows
@@ -439,24 +471,16 @@ impl Diagram {
                 }
             }
         }
-        let start = self.start.actors.get(&hidden);
-        let mut contents = start.map_or_default(|state| state.contents.clone());
+        self.start.hide_values_of(hidden);
+        self.end.hide_values_of(hidden);
         for row in &mut self.rows {
+            row.state.hide_values_of(hidden);
             row.signs
                 .retain(|(actor, sign)| *actor != hidden || !matches!(sign, Sign::Reason(..)));
-            for (_, sign) in row.signs.iter().filter(|(actor, _)| *actor == hidden) {
-                if let Sign::Value(new) = sign
-                    && let Some(old) = contents.iter_mut().find(|old| old.key == new.key)
-                {
-                    old.clone_from(new);
+            for (_, sign) in row.signs.iter_mut().filter(|(actor, _)| *actor == hidden) {
+                if let Sign::Value(content) = sign {
+                    content.values = Values::Hidden;
                 }
-            }
-            if let Some(state) = Arc::make_mut(&mut row.state).actors.get_mut(&hidden) {
-                // A replica that has joined later has no contents at the start.
-                if contents.is_empty() {
-                    contents.clone_from(&state.contents);
-                }
-                state.contents.clone_from(&contents);
             }
         }
     }

@@ -106,5 +106,5 @@ impl Merge {
 fn held_at(chart: &KeyChart, node: NodeId, step: u64) -> Option<&KeyState> {
     let mut holdings = chart.holdings.get(node.index())?.iter();
     let holding = holdings.rfind(|holding| holding.from.step <= step)?;
-    holding.held.as_ref()
+    holding.shown()
 }

@@ -9,7 +9,8 @@ use laggard_sim::{
     protocol::ReplicaRole,
 };
 
-use super::{masked::Maskable, step_focus::answering_step};
+use super::step_focus::answering_step;
+use crate::maskable::Maskable;
 use crate::snapshot::MaskedSnapshot;
 use laggard_explain::sentences::cache_message_noun;
 

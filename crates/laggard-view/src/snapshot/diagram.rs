@@ -163,13 +163,13 @@ impl MaskedSnapshot {
         recorder.catch_up(&self.run, &self.view, end, detail);
         let mut run = recorder.diagram();
         if let Some(hidden) = self.hidden_actor() {
-            Arc::make_mut(&mut run.diagram).hide_effects_at(hidden);
+            Arc::make_mut(&mut run.diagram).hide_values_of(hidden);
         }
         run
     }
 
     /// Returns the cache or the replica whose value a question hides.
-    pub fn hidden_actor(&self) -> Option<Actor> {
+    pub(super) fn hidden_actor(&self) -> Option<Actor> {
         let cache = self.hidden_cache().map(Actor::Cache);
         cache.or_else(|| self.hidden_replica().map(Actor::Replica))
     }

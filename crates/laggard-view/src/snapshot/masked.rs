@@ -16,16 +16,10 @@ use laggard_sim::{
 };
 
 use super::MaskedSnapshot;
-use crate::sides::{Sides, in_usual_order, ring_places};
-
-/// Something that exists, but that a question may hide.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Maskable<T> {
-    /// It would give the answer away.
-    Hidden,
-    /// It may be drawn.
-    Shown(T),
-}
+use crate::{
+    maskable::Maskable,
+    sides::{Sides, in_usual_order, ring_places},
+};
 
 /// What no question hides of a replica. [`MaskedSnapshot::shown_replica`] has the rest.
 #[derive(Debug, Clone, Copy)]

@@ -8,7 +8,8 @@ use laggard_sim::{
     protocol::{LogView, primary::MemberRole, sql::LeaderLock},
 };
 
-use super::{MaskedSnapshot, masked::Maskable};
+use super::MaskedSnapshot;
+use crate::maskable::Maskable;
 
 /// A discarded branch is shown until the replica has a write that was made at least this much later.
 const BRANCH_LIFETIME: SimDuration = SimDuration::secs(5);

@@ -24,7 +24,7 @@ use laggard_term::theme::ColourRole;
 use laggard_view::{
     MaskedSnapshot,
     diagram::{
-        Actor, Content, Diagram, DiagramPart, Lifeline, Presence, RunDiagram, Sign, State,
+        Actor, Content, Diagram, DiagramPart, Lifeline, Presence, RunDiagram, Sign, State, Values,
         brief::{Brief, Line as BriefLine, LineKind, Room, Tally, Word},
     },
 };
@@ -580,7 +580,7 @@ impl Scene<'_, Page<'_>> {
                         && is_bright
                         && chip.content == BLANK_CHIP
                     {
-                        self.stripe_chip(canvas, Position::new(*x, y), actor, content);
+                        self.stripe_chip(canvas, Position::new(*x, y), content);
                     }
                 } else if line.visited == Some(actor) && content.is_some() {
                     let role = if is_bright {
@@ -596,15 +596,9 @@ impl Scene<'_, Page<'_>> {
     }
 
     /// Gives a chip without text the colours of its siblings.
-    fn stripe_chip(
-        &self,
-        canvas: &mut Canvas<'_>,
-        middle: Position,
-        actor: Actor,
-        content: &Content,
-    ) {
+    fn stripe_chip(&self, canvas: &mut Canvas<'_>, middle: Position, content: &Content) {
         let siblings = content.held();
-        if siblings.len() > 1 && self.picture.hidden != Some(actor) {
+        if siblings.len() > 1 {
             for (index, x) in (middle.x - 1..=middle.x + 1).enumerate() {
                 let fill = self
                     .styles
@@ -628,7 +622,7 @@ impl Scene<'_, Page<'_>> {
         widths: Widths,
         is_bright: bool,
     ) -> Span<'static> {
-        let chip = self.named_chip(actor, content, &self.text_of(actor, content), is_bright);
+        let chip = self.named_chip(content, &self.text_of(actor, content), is_bright);
         let blank = match (chip.style.bg, widths.chip()) {
             (Some(_), 4..) => BLANK_CHIP,
             (Some(_), _) => " ",
@@ -671,9 +665,7 @@ impl Scene<'_, Page<'_>> {
                 Some(badge(&RoleLabel::of(*role).name, styles.style(look)))
             }
             Sign::Value(content)
-                if content.key != line.colour_key
-                    && !line.is_fold
-                    && self.picture.hidden != Some(actor) =>
+                if content.key != line.colour_key && !line.is_fold && !content.is_hidden() =>
             {
                 let text = self.text_of(actor, content);
                 fitted(styles.grey_chip(text), widths).or_else(|| Some(styles.grey_chip("…")))
@@ -793,10 +785,11 @@ impl Scene<'_, Page<'_>> {
         let key = self.first_key();
         let name = self.picture.words.full_key_name(key);
         let lifelines = self.columns.list.iter().map(|(lifeline, _)| lifeline.actor);
-        let shown = lifelines.filter(|actor| self.picture.hidden != Some(*actor));
-        let contents = shown.filter_map(|actor| shown_content(self.first_state(), actor, key));
+        let contents = lifelines.filter_map(|actor| shown_content(self.first_state(), actor, key));
         let mut words = Vec::new();
-        for content in distinct(contents.filter(|content| content.values.is_some())) {
+        for content in
+            distinct(contents.filter(|content| matches!(content.values, Values::Held(_))))
+        {
             words.push(Word::Plain(if words.is_empty() {
                 format!("{name} is")
             } else {

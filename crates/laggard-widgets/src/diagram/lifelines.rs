@@ -134,8 +134,7 @@ impl<W> Scene<'_, W> {
         }
         let half = self.columns.half_width(actor);
         let look = |colour: &str| self.styles.lifeline(colour, is_bright);
-        let mut stripes: Vec<_> = self
-            .stripes(actor, state, key)
+        let mut stripes: Vec<_> = Self::stripes(state, key)
             .iter()
             .map(|colour| look(colour))
             .collect();
@@ -162,10 +161,7 @@ impl<W> Scene<'_, W> {
     }
 
     /// Returns the colour of each key, or of each sibling of the only key.
-    fn stripes(&self, actor: Actor, state: &ActorState, key: Option<KeyId>) -> Vec<String> {
-        if self.picture.hidden == Some(actor) {
-            return Vec::new();
-        }
+    fn stripes(state: &ActorState, key: Option<KeyId>) -> Vec<String> {
         let contents = state.contents.iter();
         let values = contents
             .filter(|it| key.is_none_or(|key| it.key == key))

@@ -84,12 +84,8 @@ impl Scene<'_> {
                     continue;
                 }
                 if let (Sign::Value(content), false) = (sign, self.columns.has_text()) {
-                    forms = vec![self.named_chip(
-                        *actor,
-                        content,
-                        &self.new_text(*actor, content),
-                        is_bright,
-                    )];
+                    forms =
+                        vec![self.named_chip(content, &self.new_text(*actor, content), is_bright)];
                 }
                 let kind = match sign {
                     Sign::Note(_) | Sign::Effect(_) => NoteKind::Remark,
@@ -135,16 +131,8 @@ impl Scene<'_> {
             for (y, content) in (top..).zip(&own.contents) {
                 // The name of the key stands at the left of this row.
                 let text = self.first_text(lifeline.actor, content);
-                self.try_chip(
-                    canvas,
-                    *x,
-                    y,
-                    &self.chip(lifeline.actor, content, &text, true),
-                );
-                if !self.columns.has_text()
-                    && !named.contains(&content)
-                    && self.picture.hidden != Some(lifeline.actor)
-                {
+                self.try_chip(canvas, *x, y, &self.chip(content, &text, true));
+                if !self.columns.has_text() && !named.contains(&content) && !content.is_hidden() {
                     named.push(content);
                     notes.push(remark(y, self.styles.span(text, ColourRole::Dim)));
                 }
@@ -156,9 +144,7 @@ impl Scene<'_> {
                 let name = RoleLabel::of(role).name.to_lowercase();
                 notes.push(remark(top, self.styles.span(name, ColourRole::Text)));
             }
-            if let Some(status) = &own.status
-                && self.picture.hidden != Some(lifeline.actor)
-            {
+            if let Some(status) = &own.status {
                 let forms =
                     status_forms(status).map(|form| self.styles.span(form, ColourRole::Text));
                 notes.push(Note {
@@ -182,8 +168,8 @@ impl Scene<'_> {
             .content(content, self.columns.text_width(), absence_word(actor))
     }
 
-    fn chip(&self, actor: Actor, content: &Content, text: &str, is_bright: bool) -> Span<'static> {
-        let mut chip = self.named_chip(actor, content, text, is_bright);
+    fn chip(&self, content: &Content, text: &str, is_bright: bool) -> Span<'static> {
+        let mut chip = self.named_chip(content, text, is_bright);
         if !self.columns.has_text() {
             chip.content = if chip.style.bg.is_some() {
                 "   "
@@ -209,7 +195,7 @@ impl Scene<'_> {
         let status = styles.style(ColourRole::Selected);
         match sign {
             Sign::Value(content) => {
-                vec![self.chip(actor, content, &self.new_text(actor, content), is_bright)]
+                vec![self.chip(content, &self.new_text(actor, content), is_bright)]
             }
             Sign::Role(role) if role.kind.takes_writes() => {
                 vec![badge(&RoleLabel::of(*role).name, status)]
@@ -325,13 +311,11 @@ impl Scene<'_> {
 impl<W> Scene<'_, W> {
     pub(super) fn named_chip(
         &self,
-        actor: Actor,
         content: &Content,
         text: &str,
         is_bright: bool,
     ) -> Span<'static> {
         match colour(content) {
-            _ if self.picture.hidden == Some(actor) => self.styles.grey_chip("?"),
             Some(value) if is_bright => self.styles.chip(&value, text),
             Some(value) => self.styles.faded_chip(&value, text),
             None => self.styles.grey_chip(text),

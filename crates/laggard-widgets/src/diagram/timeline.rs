@@ -145,7 +145,6 @@ impl TimelineState {
             first_row: None,
             emphasis,
             marked: Vec::new(),
-            hidden: snapshot.hidden_actor(),
             margin: clocks(&events, chosen, snapshot, styles),
             footer,
             has_times: true,

@@ -7,7 +7,7 @@ use laggard_support::{
     distinct,
     text::{clip, join},
 };
-use laggard_view::diagram::{Content, Label};
+use laggard_view::diagram::{Content, Label, Values};
 use unicode_width::UnicodeWidthStr;
 
 use crate::cluster::{ValueLabels, colour_of};
@@ -36,7 +36,7 @@ pub(super) struct LabelForm {
 
 /// Returns the value whose colour `content` has, if it is a single one.
 pub(super) fn colour(content: &Content) -> Option<String> {
-    match content.values.as_deref()? {
+    match content.held() {
         [value] if !value.is_tombstone() => Some(colour_of(value)),
         _ => None,
     }
@@ -71,11 +71,12 @@ impl Words {
         if let ([value], Some((.., labels))) = (content.held(), labels) {
             return labels.short(value, width);
         }
-        let text = match content.values.as_deref() {
-            None => absent.to_owned(),
-            Some([]) if width < NOTHING.len() => "-".to_owned(),
-            Some([]) => NOTHING.to_owned(),
-            Some(values) => join(
+        let text = match &content.values {
+            Values::Absent => absent.to_owned(),
+            Values::Hidden => "?".to_owned(),
+            Values::Held(values) if values.is_empty() && width < NOTHING.len() => "-".to_owned(),
+            Values::Held(values) if values.is_empty() => NOTHING.to_owned(),
+            Values::Held(values) => join(
                 values.iter().map(|value| self.value(content.key, value)),
                 "|",
             ),
@@ -90,7 +91,7 @@ impl Words {
             .key_name(content.key)
             .map(|key| format!("{key}={values}"));
         keyed
-            .filter(|keyed| keyed.width() <= width)
+            .filter(|keyed| keyed.width() <= width && !content.is_hidden())
             .unwrap_or(values)
     }
 

@@ -12,7 +12,7 @@ use laggard_support::{
     text_layout::cells,
 };
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::chart::Holding;
+use laggard_view::{Maskable, chart::Holding};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Margin, Rect},
@@ -39,18 +39,16 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) -> Option
     let layout = scene.layout;
     let area_of = |columns: &Range<u16>| lane_area(scene, lane, columns);
     let columns = 0..layout.axis.column(scene.end.time) + 1;
-    let hidden = scene.snapshot.hidden_ribbon();
-    if hidden.is_some_and(|node| lane.nodes.contains(&node)) {
+    let Maskable::Shown(stretches) = stretches(scene, lane, columns.end) else {
         draw_grey(scene.styles, "?", area_of(&columns), buffer);
         return None;
-    }
+    };
 
     let bright_end = layout.axis.column(scene.snapshot.shown_position().time) + 1;
-    let stretches = stretches(scene, lane, columns.end);
     let mut outage = None;
     for stretch in &stretches {
         let area = area_of(&stretch.columns);
-        let Some(held) = &stretch.holding.held else {
+        let Some(held) = stretch.holding.shown() else {
             paint(area, "·", scene.styles.style(ColourRole::Border), buffer);
             continue;
         };
@@ -125,12 +123,15 @@ fn lane_area(scene: Scene<'_>, lane: &Lane, columns: &Range<u16>) -> Rect {
 }
 
 /// Divides the first `width` columns into stretches. A group of replicas shows the oldest value
-/// among them.
-fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
+/// among them, so it is hidden if one of them is.
+fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Maskable<Vec<Stretch<'a>>> {
     let mut shown: Vec<Option<&Holding>> = vec![None; usize::from(width)];
     let added = scene.snapshot.scenario.replicas.len()..scene.snapshot.replicas().len();
     for node in &lane.nodes {
         let all = scene.chart.holdings_of(*node);
+        if all.iter().any(|it| it.held == Some(Maskable::Hidden)) {
+            return Maskable::Hidden;
+        }
         let holdings = &all[..all.partition_point(|holding| scene.has_happened(holding.from))];
         for (column, oldest) in (0..).zip(&mut shown) {
             let end = scene.layout.axis.period(column).end;
@@ -163,7 +164,7 @@ fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> 
             }),
         }
     }
-    stretches
+    Maskable::Shown(stretches)
 }
 
 /// Returns true if two holdings are drawn in the same way. The ribbon of a group does not show the
@@ -175,7 +176,7 @@ fn look_alike(one: &Holding, other: &Holding, lane: &Lane) -> bool {
 }
 
 fn newest_number(holding: &Holding) -> Option<u32> {
-    let versions = holding.held.as_ref()?.versions();
+    let versions = holding.shown()?.versions();
     versions.iter().map(|version| version.number).max()
 }
 
@@ -377,7 +378,7 @@ fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
 /// Writes the present value to the right of the ribbon if the value's stretch is still too short to
 /// hold a label.
 fn draw_label_behind(scene: Scene<'_>, last: &Stretch<'_>, free: Rect, buffer: &mut Buffer) {
-    let Some(held) = &last.holding.held else {
+    let Some(held) = last.holding.shown() else {
         return;
     };
     let [version] = held.versions() else {

@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use laggard_support::distinct;
 use laggard_term::theme::ValueColours;
-use laggard_view::Snapshot;
+use laggard_view::{Snapshot, chart::Holding};
 use laggard_widgets::{absence::absence_word, drawings::latest_operations};
 
 /// The number of recent writes of a key whose values keep their colours if they can.
@@ -180,9 +180,7 @@ fn merged_values(snapshot: &Snapshot) -> Vec<Value> {
         .flat_map(|lane| lane.iter().rev().take(RECENT_WRITES))
         .collect();
     holdings.shared_sort_by_key(|holding| std::cmp::Reverse(holding.from));
-    let states = holdings
-        .into_iter()
-        .filter_map(|holding| holding.held.as_ref());
+    let states = holdings.into_iter().filter_map(Holding::shown);
     let versions = states.flat_map(KeyState::versions);
     versions.map(|version| version.value.clone()).collect()
 }
@@ -237,7 +235,7 @@ fn values_in_order(snapshot: &Snapshot, key: KeyId) -> Vec<String> {
         .flat_map(|lane| lane.iter().take(MAX_PLANNED_WRITES))
         .collect();
     holdings.shared_sort_by_key(|holding| holding.from);
-    let states = holdings.into_iter().filter_map(|it| it.held.as_ref());
+    let states = holdings.into_iter().filter_map(Holding::shown);
     let values = states.flat_map(KeyState::versions).map(|it| &it.value);
     let values = distinct(values.filter(|it| has_colour(it)));
     values.into_iter().map(ToString::to_string).collect()

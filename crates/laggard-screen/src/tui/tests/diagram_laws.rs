@@ -298,8 +298,7 @@ fn has_true_colours(moment: &Moment) -> LawResult {
             .flat_map(|it| &it.contents);
         for content in contents.filter(|content| content.key.index() < snapshot.view.keys.len()) {
             let card = Content::of(content.key, &moment.shown_state(node, content.key));
-            let is_equal =
-                content.values.clone().unwrap_or_default() == card.values.unwrap_or_default();
+            let is_equal = content.held() == card.held();
             require(is_equal, || format!("{node} has {content:?}"))?;
         }
     }
@@ -328,7 +327,7 @@ fn explains_each_change(moment: &Moment) -> LawResult {
             let values = |contents: &[Content]| {
                 contents
                     .iter()
-                    .map(|it| it.values.clone().unwrap_or_default())
+                    .map(|it| it.held().to_vec())
                     .collect::<Vec<_>>()
             };
             let old = before.actors.get(actor);

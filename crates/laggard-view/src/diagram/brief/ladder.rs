@@ -13,7 +13,7 @@ use laggard_support::{
 };
 
 use super::{Brief, Line, LineKind, Pins, Tally, Word, count_messages, pins::with_related};
-use crate::diagram::{Actor, Content, Diagram, Fate, Sign, State};
+use crate::diagram::{Actor, Content, Diagram, Fate, Sign, State, Values};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rung {
@@ -511,7 +511,7 @@ impl Ladder<'_> {
     fn is_copy_of(&self, write: &Line, line: &Line) -> bool {
         let operation = self.diagram.operations.get(&write.operations[0]);
         let is_own = |sign: &Sign| {
-            matches!(sign, Sign::Value(it) if operation.is_some_and(|op| op.content.as_ref() == Some(it)))
+            matches!(sign, Sign::Value(it) if operation.is_some_and(|op| op.content.as_ref().is_some_and(|written| it.may_be(written))))
                 || write.signs.iter().any(|(_, own)| own == sign)
         };
         let mut arrows = line.arrows.iter().map(|it| &self.diagram.arrows[it.index]);
@@ -588,7 +588,7 @@ impl Ladder<'_> {
         let receivers = distinct(values.clone().map(|(actor, _)| actor));
         let mut forms = Vec::new();
         if let [content] = distinct(values.map(|(_, content)| content))[..]
-            && content.values.is_some()
+            && content.values != Values::Absent
         {
             let names = join(receivers.iter().map(|it| self.diagram.name(*it)), ", ");
             let value = Word::Values(content.clone(), receivers.first().copied());
@@ -633,7 +633,7 @@ fn keep_latest_signs(signs: &mut Vec<(Actor, Sign)>) {
 /// Returns the new value of `line`, if that is its only sign.
 fn only_value(line: &Line) -> Option<&Content> {
     match &line.signs[..] {
-        [(_, Sign::Value(content))] if content.values.is_some() => Some(content),
+        [(_, Sign::Value(content))] if content.values != Values::Absent => Some(content),
         _ => None,
     }
 }

@@ -10,6 +10,7 @@ use laggard_support::text::join;
 use super::{Departure, Line, LineArrow, LineKind, Tally, Word};
 use crate::diagram::{
     Actor, Arrow, Banner, Content, Diagram, Effect, Fate, Label, Operation, Order, Row, Sign,
+    Values,
 };
 
 /// The number of recent losses and rejections among which a repeat is recognized.
@@ -261,10 +262,9 @@ impl<'a> Writer<'a> {
         match found {
             Some(content) => {
                 let mut content = content.clone();
-                content
-                    .values
-                    .iter_mut()
-                    .for_each(|values| values.retain(|it| !it.is_tombstone()));
+                if let Values::Held(values) = &mut content.values {
+                    values.retain(|it| !it.is_tombstone());
+                }
                 line.words.push(Word::Values(content, None));
             }
             None if operation.is_read => {
@@ -683,12 +683,15 @@ impl<'a> Writer<'a> {
             .clone()
             .all(|it| it.key == first.key)
             .then_some(first.key);
-        let is_emptied = first.values.is_none() && line.key.is_some();
+        let is_emptied = first.values == Values::Absent && line.key.is_some();
         let is_cause = arrow.is_some_and(|arrow| arrow.label.content.is_none());
         // The result of a merge is more than the message has brought.
         let carried = arrow.and_then(|arrow| arrow.label.content.as_ref());
-        let is_merged =
-            carried.is_some_and(|it| contents.clone().any(|new| new.key == it.key && new != it));
+        let is_merged = carried.is_some_and(|it| {
+            contents
+                .clone()
+                .any(|new| new.key == it.key && !new.may_be(it))
+        });
         let is_plain = |arrow: &Arrow| arrow.label.is_plain_copy || arrow.label.kinds.is_empty();
         line.say(match arrow {
             Some(arrow) if is_emptied => format!("{} empties {name}", self.kind_of(arrow)),

@@ -10,7 +10,7 @@ use laggard_sim::{
 use super::{Recorder, Step};
 use crate::diagram::{
     Selection,
-    model::{Actor, ActorState, Content, Fate, Label, Presence, Sign},
+    model::{Actor, ActorState, Content, Fate, Label, Presence, Sign, Values},
 };
 
 #[derive(Debug, Default)]
@@ -29,7 +29,10 @@ impl Recorder {
         let state = |cache| {
             let content = |&key| match simulation.cached(cache, key) {
                 Some(held) => Content::of(key, held),
-                None => Content { key, values: None },
+                None => Content {
+                    key,
+                    values: Values::Absent,
+                },
             };
             let presence = match simulation.is_cache_down(cache) {
                 _ if !is_on => Presence::Absent,

@@ -29,7 +29,7 @@ use super::{Recorder, Step};
 use crate::command_label::{command_label, replaces_label};
 use crate::diagram::{
     Selection,
-    model::{Actor, Banner, Content, Order, Sign},
+    model::{Actor, Banner, Content, Order, Sign, Values},
 };
 
 impl Recorder {
@@ -207,7 +207,7 @@ impl Recorder {
             }
             let content = Content {
                 key: version.key,
-                values: Some(seen.iter().map(|it| it.value.clone()).collect()),
+                values: Values::Held(seen.iter().map(|it| it.value.clone()).collect()),
             };
             return Some(Sign::Reason("had seen".to_owned(), Some(content)));
         }

@@ -13,7 +13,7 @@ use laggard_sim::{
 use super::{Recorder, Step};
 use crate::diagram::{
     Selection,
-    model::{Actor, ActorState, Content, Presence, Sign},
+    model::{Actor, ActorState, Content, Presence, Sign, Values},
 };
 
 impl Recorder {
@@ -169,15 +169,16 @@ fn replica_state(simulation: &Simulation, node: NodeId, keys: &[KeyId]) -> Actor
         if key.index() >= simulation.keys().len() {
             return Content {
                 key,
-                values: Some(Vec::new()),
+                values: Values::Held(Vec::new()),
             };
         }
         let held = simulation.held(node, key);
         match simulation.committed_state(node, key) {
             Some(committed) => Content::of(key, &committed),
-            None if held.is_empty() && !simulation.is_owner(node, key) => {
-                Content { key, values: None }
-            }
+            None if held.is_empty() && !simulation.is_owner(node, key) => Content {
+                key,
+                values: Values::Absent,
+            },
             None => Content::of(key, held),
         }
     };

@@ -21,8 +21,9 @@ impl DiagramPicture<'_> {
             "A message diagram of {names}, in which time runs downward."
         )];
         for (key, name) in &self.diagram.keys {
-            let shown = holders.iter().filter(|it| self.hidden != Some(it.actor));
-            let contents = shown.filter_map(|it| shown_content(&brief.start, it.actor, *key));
+            let contents = holders
+                .iter()
+                .filter_map(|it| shown_content(&brief.start, it.actor, *key));
             let stored = contents.filter(|content| !content.held().is_empty());
             let values = distinct(stored.map(|it| self.spoken_values(it, false)));
             if !values.is_empty() {
@@ -78,11 +79,7 @@ impl DiagramPicture<'_> {
             Word::Plain(text) | Word::Strong(text) | Word::Trouble(text) | Word::Heading(text) => {
                 format!(" {text}")
             }
-            Word::Values(_, Some(holder)) | Word::Held(_, holder)
-                if self.hidden == Some(*holder) =>
-            {
-                " a hidden value".to_owned()
-            }
+            Word::Values(content, _) if content.is_hidden() => " a hidden value".to_owned(),
             Word::Values(content, _) => values(Some(content), names_keys),
             Word::Bare(content) => values(Some(content), false),
             Word::Held(content, holder) => {

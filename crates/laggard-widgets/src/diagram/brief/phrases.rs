@@ -127,9 +127,7 @@ impl Phrases<'_> {
             Word::Trouble(text) => split(text, style(ColourRole::Trouble)),
             Word::Heading(text) => split(text, style(ColourRole::Accent)),
             Word::Role(role) => split(&RoleLabel::of(*role).name.to_lowercase(), plain),
-            Word::Values(_, holder) if holder.is_some() && *holder == picture.hidden => {
-                split("?", plain)
-            }
+            Word::Values(content, _) if content.is_hidden() => split("?", plain),
             Word::Values(content, _) => grouped(self.values(content, self.names_keys, tone)),
             Word::Bare(content) => grouped(self.values(content, false, tone)),
             Word::Reason(text, content) => {
@@ -141,10 +139,10 @@ impl Phrases<'_> {
                         .collect(),
                 )
             }
-            Word::Held(content, holder) => {
+            Word::Held(content, _) => {
                 let text = picture.words.values(content, MAX_VALUE_WIDTH, "");
                 // Without colours, a chip needs its brackets.
-                if text.width() + 2 <= self.widths.chip() || picture.hidden == Some(*holder) {
+                if text.width() + 2 <= self.widths.chip() {
                     return Vec::new();
                 }
                 grouped([split("→", dim), self.values(content, false, tone)].concat())
