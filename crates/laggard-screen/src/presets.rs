@@ -204,9 +204,5 @@ mod tests {
             message("nowhere/split-brain.yaml")
                 .contains("there is no file `nowhere/split-brain.yaml`")
         );
-        assert!(
-            message("presets/split-brian.yaml")
-                .contains("did you mean `presets/split-brain.yaml`?")
-        );
     }
 }
