@@ -3,6 +3,7 @@
 //! ```text
 //! header     the title, the tab_bar, the clock and the rules of the cluster
 //!            the current view, which is a widget of laggard-widgets, or a panel
+//!            invitation  what to try, until the first action
 //! footer     caption   what has just happened, with a tip from the coach
 //!            question  the choices of a lesson, and the votes
 //!            notice    the response to the last key
@@ -20,6 +21,7 @@ pub(crate) mod export;
 pub mod figure;
 mod footer;
 pub(super) mod header;
+mod invitation;
 pub(super) mod key_line;
 pub(super) mod lab_stage;
 pub(crate) mod notice;

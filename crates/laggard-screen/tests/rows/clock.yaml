@@ -8,7 +8,7 @@
   preset: favorite-color
   pause: reads
   steps:
-    - {matches: ['\A *Favorite +color +key: +color +clock +idle$']}
+    - {matches: ['\A *Favorite +color +key: +color +laggard.* +clock +idle$']}
     - {keys: ': "add-replica" Enter', matches: ['\A.* running ']}
     - {keys: (40 s), matches: ['\A *Favorite +color +key: +color +clock +idle$']}
     - {keys: w, matches: ['\A *Favorite +color +key: +color +running +40\.0 +s$']}
@@ -16,7 +16,7 @@
 - rule: the clock is ready before the first key
   preset: favorite-color
   steps:
-    - {matches: ['\A *Favorite +color +key: +color +ready$']}
+    - {matches: ['\A *Favorite +color +key: +color +laggard.* +ready$']}
 
 - rule: a read of an index is stale however long the user talks
   preset: dynamodb-index

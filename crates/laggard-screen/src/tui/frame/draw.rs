@@ -9,10 +9,11 @@
 //! key line          key line          key line
 //! ```
 //!
-//! The body shows the current tab. Its area depends only on the size of the terminal, on the preset,
+//! The body shows the current tab, and in a wide window the diagram beside the cards. Its area depends only on the size of the terminal, on the preset,
 //! on a question, and on the panel that the user has opened. A panel replaces the footer. If it needs
 //! more rows it shrinks the body, so that it never covers a card.
 
+mod beside;
 mod cards_above;
 mod client_areas;
 mod hidden_names;
@@ -42,7 +43,7 @@ use ratatui::{
     widgets::{Clear, Paragraph, StatefulWidget, Widget, Wrap},
 };
 
-use super::{drag, footer::Footer, header::Header, key_line::KeyLine, notice::Notice};
+use super::{drag, footer::Footer, header::Header, invitation, key_line::KeyLine, notice::Notice};
 use crate::tui::{
     keys::Action,
     panels,
@@ -107,6 +108,7 @@ fn draw_with(extra_rows: u16, ui: &Ui, snapshot: &Snapshot, buffer: &mut Buffer)
         lent_rows: 0,
         extra_rows,
         reserved_rows: ScriptDrawing::reserved_rows(snapshot),
+        has_named_program: false,
     };
     canvas.draw();
     ui.styles().finish_frame(canvas.buffer);
@@ -125,6 +127,7 @@ pub(crate) fn draw_tab(ui: &Ui, snapshot: &Snapshot, view: View, size: Size) -> 
         lent_rows: 0,
         extra_rows: 0,
         reserved_rows: 0,
+        has_named_program: false,
     };
     canvas.draw_view(view, None, area);
     buffer
@@ -159,6 +162,8 @@ struct Canvas<'a> {
     extra_rows: u16,
     /// The rows that the cards leave free for a drawing that is still to come.
     reserved_rows: u16,
+    /// True if the body has the name of the program.
+    has_named_program: bool,
 }
 
 impl<'a> Canvas<'a> {
@@ -210,13 +215,14 @@ impl<'a> Canvas<'a> {
 
     /// Draws the header. It comes after the body, because it counts the keys that the cards show.
     fn draw_header(&mut self, header: Rect) {
-        // The tab bar is left out on the Replicas tab, where the key line leads to the other views.
-        let has_tabs = self.ui.view != View::Replicas
-            && !self.ui.is_export
-            && matches!(self.open_panel(), None | Some(Panel::Prompt));
+        let has_tabs =
+            !self.ui.is_export && matches!(self.open_panel(), None | Some(Panel::Prompt));
+        let names_program =
+            !self.has_named_program && invitation::is_first_screen(self.ui, self.snapshot);
         let diagram = self.frame.diagram.as_ref();
         let change = diagram.and_then(|it| it.row_before_new_settings(self.snapshot));
         Header::new(self.ui, self.snapshot, has_tabs.then_some(self.ui.view))
+            .naming_program(names_program)
             .with_first_settings(change.map(|row| self.snapshot.before_row(row)))
             .with_drawn_keys(self.frame.network.keys.clone())
             .render(header, self.buffer, &mut self.frame);
@@ -355,7 +361,9 @@ impl<'a> Canvas<'a> {
         };
         let mut area = area;
         let mut diagram = None;
-        if view != View::Replicas {
+        if view == View::Replicas {
+            area = self.draw_diagram_beside(area);
+        } else {
             area = self.draw_run_name(area);
             if view == View::Timeline {
                 diagram = self.diagram(area);
@@ -371,6 +379,39 @@ impl<'a> Canvas<'a> {
         }
         self.frame.views.push((area, view));
         self.draw_view(view, diagram, area);
+        if view == View::Replicas
+            && panel.is_none()
+            && invitation::is_first_screen(self.ui, self.snapshot)
+        {
+            self.has_named_program = invitation::draw(self.ui, self.snapshot, area, self.buffer);
+        }
+    }
+
+    /// Draws the diagram into the right half of a wide `area`. Returns the area of the cards. This
+    /// diagram only follows the run, and a click on it opens the Timeline.
+    fn draw_diagram_beside(&mut self, area: Rect) -> Rect {
+        if self.ui.is_export {
+            return area;
+        }
+        let Some([cards, place]) = beside::divide(area, self.buffer.area.as_size(), self.snapshot)
+        else {
+            return area;
+        };
+        let snapshot = self.ui.picture_throttle.shown(self.snapshot);
+        let room = DiagramRoom {
+            size: place.as_size(),
+            spare_rows: 0,
+        };
+        let picture = TimelineState::default().picture(
+            snapshot,
+            self.ui.styles(),
+            self.marked_actors(),
+            room,
+        );
+        if picture.draw(place, self.buffer).is_some() && !self.ui.overlay.is_open() {
+            self.frame.hints.push((place, Action::Show(View::Timeline)));
+        }
+        cards
     }
 
     fn draw_view(&mut self, view: View, diagram: Option<DiagramPicture<'_>>, area: Rect) {
@@ -631,7 +672,8 @@ impl<'a> Canvas<'a> {
         row_if(area.y == self.buffer.area.y + HEADER_HEIGHT + 1) * self.row_from(HEADER_BLANK_FROM)
     }
 
-    fn diagram(&self, area: Rect) -> Option<DiagramPicture<'a>> {
+    /// Returns the selected replica and the acting client, whose lifelines stand out.
+    fn marked_actors(&self) -> Vec<Actor> {
         let Self { ui, snapshot, .. } = *self;
         let mut marked = Vec::new();
         if !ui.is_export {
@@ -642,6 +684,11 @@ impl<'a> Canvas<'a> {
                     .map(|client| Actor::Client(client.id)),
             );
         }
+        marked
+    }
+
+    fn diagram(&self, area: Rect) -> Option<DiagramPicture<'a>> {
+        let Self { ui, snapshot, .. } = *self;
         let room = DiagramRoom {
             size: area.as_size(),
             spare_rows: self.blank_above(area) + self.blank(),
@@ -650,7 +697,7 @@ impl<'a> Canvas<'a> {
             ui.views
                 .timeline
                 .diagram
-                .picture(snapshot, ui.styles(), marked, room)
+                .picture(snapshot, ui.styles(), self.marked_actors(), room)
         })
     }
 
@@ -883,7 +930,13 @@ pub(crate) fn area_within_margins(buffer: &mut Buffer) -> Option<Rect> {
 /// narrowest screen that shows anything.
 pub(crate) fn inner_width(width: u16) -> u16 {
     let width = width.max(MIN_SIZES[1].width);
-    WIDE.clamp(width - 6, width - 2)
+    // The margins give way so that the diagram fits beside the cards.
+    let wanted = if width - 2 >= beside::MIN_WIDTH {
+        beside::MIN_WIDTH
+    } else {
+        WIDE
+    };
+    wanted.clamp(width - 6, width - 2)
 }
 
 /// Returns true if a terminal of this size can show the session.

@@ -24,7 +24,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::tab_bar::TabBar;
+use super::{invitation::NAMES, tab_bar::TabBar};
 use crate::{
     course::lessons::untaught_terms,
     tui::{
@@ -54,6 +54,8 @@ const MIN_WIDTH_FOR_LATENCY: u16 = 78;
 const MIN_WIDTH_FOR_QUESTION_AND_TABS: u16 = 80;
 /// The tabs leave this many columns for the clock, so that they stay in place when it pauses.
 const CLOCK_WIDTH: u16 = 17;
+/// On the Replicas tab, the tabs are shown if they leave this many columns for the step and the key.
+const SUBTITLE_WIDTH: usize = 24;
 
 /// The header.
 pub(crate) struct Header<'a> {
@@ -65,6 +67,8 @@ pub(crate) struct Header<'a> {
     drawn_keys: Vec<KeyId>,
     /// The run at the top of a diagram in which the settings change.
     first_settings: Option<Snapshot>,
+    /// True if the name of the program stands before the clock.
+    names_program: bool,
 }
 
 impl<'a> Header<'a> {
@@ -75,11 +79,19 @@ impl<'a> Header<'a> {
             tab,
             drawn_keys: Vec::new(),
             first_settings: None,
+            names_program: false,
         }
     }
 
     pub(crate) fn with_drawn_keys(self, drawn_keys: Vec<KeyId>) -> Self {
         Self { drawn_keys, ..self }
+    }
+
+    pub(crate) fn naming_program(self, names_program: bool) -> Self {
+        Self {
+            names_program,
+            ..self
+        }
     }
 
     pub(crate) fn with_first_settings(self, first_settings: Option<Snapshot>) -> Self {
@@ -296,6 +308,43 @@ impl<'a> Header<'a> {
         cells(fewest)..=cells(most)
     }
 
+    /// Returns the tabs. Above the cards they take no room from the title, because the row of keys
+    /// leads to the other views.
+    fn tabs(&self, width: u16) -> Option<TabBar<'a>> {
+        let tabs = TabBar {
+            current: self.tab?,
+            styles: self.ui.styles(),
+        };
+        let title = cells(self.snapshot.scenario.title.width() + SUBTITLE_WIDTH);
+        let has_room = title.saturating_add(tabs.width() + CLOCK_WIDTH) <= width;
+        (has_room || tabs.current != View::Replicas).then_some(tabs)
+    }
+
+    /// Draws the name of the program at the right end of `area`, with its subject if that leaves the
+    /// title whole and the tabs in the middle. Returns the rest.
+    fn render_name(
+        &self,
+        area: Rect,
+        tabs: Option<&TabBar<'_>>,
+        buffer: &mut Buffer,
+        frame: &mut LastFrame,
+    ) -> Rect {
+        let title = *self.title_widths().end();
+        let taken = match tabs {
+            Some(tabs) => title.max(area.width / 2).saturating_add(tabs.width()),
+            None => title,
+        };
+        let [long, short] = NAMES;
+        let fits = taken.saturating_add(GAP + cells(long.width())) <= area.width;
+        let name = Line::from(self.span(if fits { long } else { short }, ColourRole::Accent));
+        let [rest, place] = split_right(area, &name);
+        name.render(place, buffer);
+        if !self.ui.overlay.is_open() {
+            frame.hints.push((place, Action::Help));
+        }
+        rest
+    }
+
     fn render_title_row(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         if area.width < MIN_WIDTH_FOR_QUESTION_AND_TABS
             && matches!(self.ui.overlay, Overlay::Question)
@@ -309,14 +358,14 @@ impl<'a> Header<'a> {
             position.render(right, buffer);
             return;
         }
+        let tabs = self.tabs(area.width);
         let clock = self.clock(area.width);
         let [mut left, right] = split_right(area, &clock);
-        if let Some(current) = self.tab {
+        if self.names_program {
+            left = self.render_name(left, tabs.as_ref(), buffer, frame);
+        }
+        if let Some(tabs) = tabs {
             left.width = left.width.min(area.width.saturating_sub(CLOCK_WIDTH));
-            let tabs = TabBar {
-                current,
-                styles: self.ui.styles(),
-            };
             left = tabs.draw(
                 left,
                 self.title_widths(),

@@ -1,11 +1,11 @@
 //! The bottom row of the screen: the keys that are useful at this moment, and those for the other
 //! views and for help.
 //!
-//! Below the cards, the row stands still. Write, read, partition and crash have fixed places, and what
-//! the moment suggests has one more.
+//! Below the cards, the row stands still. Write, read, partition and crash have fixed places. Then come
+//! the keys that end a standing fault, and what the moment suggests. A wider row has further keys.
 //!
 //! ```text
-//! w Ann writes     r read  p cut off  c crash   e why?        Tab views  ? help
+//! w Ann writes     r read  p cut off  c crash  P heal  e why?  Tab views  ? help
 //! ```
 
 use laggard_explain::sentences::is_second_person;
@@ -51,6 +51,15 @@ const FIXED_GAP: u16 = 2;
 const MAX_NAME_WIDTH: usize = 6;
 /// For each fixed key beyond the second, the least width of a row that has it.
 const MIN_WIDTHS_FOR_FIXED: [u16; 2] = [68, 76];
+/// A narrower row has no further keys, and moves its keys closer together while it has a remedy.
+const WIDE_WIDTH: u16 = 98;
+/// The keys that fill a wide row, as far as they fit.
+const FURTHER_KEYS: [(Action, &str); 4] = [
+    (Action::Undo, "undo"),
+    (Action::Settings, "settings"),
+    (Action::Palette, "actions"),
+    (Action::Quit, "quit"),
+];
 const VIEWS: &str = "views";
 
 /// A key and what it does now.
@@ -67,8 +76,11 @@ pub(crate) struct KeyLine<'a> {
     styles: Styles<'a>,
     /// The keys with fixed places. If there are any, only the first of `hints` that fits is shown.
     fixed: Vec<KeyHint>,
+    /// The keys that end a standing fault. They get their room before any other hint.
+    remedies: Vec<KeyHint>,
     hints: Vec<KeyHint>,
-    /// The forms of the key for the other views, where no tab bar names them. The longest is first.
+    further: Vec<KeyHint>,
+    /// The forms of the key for the other views. The longest is first.
     views: Vec<KeyHint>,
     help: Option<KeyHint>,
     /// The name of the client that will write or read.
@@ -201,8 +213,29 @@ impl<'a> KeyLine<'a> {
             let is_fixed = |hint: &KeyHint| fixed.iter().any(|it| it.action == hint.action);
             hints.list.retain(|hint| !is_fixed(hint));
         }
+        let is_on_session = matches!(layer, KeymapLayer::Main | KeymapLayer::Table)
+            && ui.summary_page == SummaryPage::Hidden
+            && !ui.views.join.is_open;
+        let mut remedies = Vec::new();
+        let mut further = Vec::new();
+        if is_on_session {
+            remedies = remedy_keys(layer, ui, snapshot);
+            hints
+                .list
+                .retain(|hint| remedies.iter().all(|it| it.action != hint.action));
+        }
+        let is_plain = ui.side_panel == SidePanel::Closed && ui.selection.link.is_none();
+        if is_on_session && is_plain && width >= WIDE_WIDTH {
+            further.extend(
+                FURTHER_KEYS
+                    .iter()
+                    .filter_map(|(action, label)| hint(layer, *action, label)),
+            );
+        }
         Self {
             fixed,
+            remedies,
+            further,
             views,
             acting: ui
                 .selection
@@ -224,6 +257,8 @@ impl<'a> KeyLine<'a> {
             styles,
             hints,
             fixed: Vec::new(),
+            remedies: Vec::new(),
+            further: Vec::new(),
             views: Vec::new(),
             acting: None,
             help: hint(layer, Action::Help, "help"),
@@ -287,29 +322,84 @@ impl StatefulWidget for &KeyLine<'_> {
         if let Some(help) = &self.help {
             take_right(help, &mut rest, buffer, frame);
         }
+        let is_tight = !self.remedies.is_empty() && area.width < WIDE_WIDTH;
+        let gap = if is_tight { FIXED_GAP } else { GAP };
         for (index, hint) in self.fixed.iter().enumerate() {
-            let gap = if index + 1 < self.fixed.len() {
-                FIXED_GAP
-            } else {
-                GAP
-            };
-            take_left(hint, gap, &mut rest, buffer, frame);
+            let is_last = index + 1 == self.fixed.len();
+            take_left(
+                hint,
+                if is_last { gap } else { FIXED_GAP },
+                &mut rest,
+                buffer,
+                frame,
+            );
         }
+        let mut shown = Vec::new();
+        let mut take = |hint: &KeyHint,
+                        kept: u16,
+                        rest: &mut Rect,
+                        buffer: &mut Buffer,
+                        frame: &mut LastFrame| {
+            let fits = width(hint) + kept <= rest.width;
+            if fits {
+                take_left(hint, gap, rest, buffer, frame);
+                shown.push(hint.action);
+            }
+            fits
+        };
+        // The remedies follow the fixed keys, or else all hints that leave them their room.
+        let (before, after): (&[_], &[_]) = if self.fixed.is_empty() {
+            (&[], &self.remedies)
+        } else {
+            (&self.remedies, &[])
+        };
+        for remedy in before {
+            take(remedy, 0, &mut rest, buffer, frame);
+        }
+        let kept = after.iter().map(|remedy| gap + width(remedy)).sum();
         // The first hint matters more than the key for the views.
-        let wanted = self.hints.first().map_or(0, width) + 2;
+        let wanted = self.hints.first().map_or(0, width) + 2 + kept;
         let mut views = self.views.iter();
         if let Some(views) = views.find(|views| width(views) + wanted <= rest.width) {
             take_right(views, &mut rest, buffer, frame);
         }
         for hint in &self.hints {
-            if width(hint) <= rest.width {
-                take_left(hint, GAP, &mut rest, buffer, frame);
-                if !self.fixed.is_empty() {
-                    break;
-                }
+            if take(hint, kept, &mut rest, buffer, frame) && !self.fixed.is_empty() {
+                break;
             }
         }
+        for remedy in after {
+            take(remedy, 0, &mut rest, buffer, frame);
+        }
+
+        let mut needed = 0;
+        let further = self
+            .further
+            .iter()
+            .filter(|hint| !shown.contains(&hint.action));
+        let fitting: Vec<&KeyHint> = further
+            .take_while(|hint| {
+                needed += width(hint) + FIXED_GAP;
+                needed <= rest.width + FIXED_GAP
+            })
+            .collect();
+        for hint in fitting.into_iter().rev() {
+            take_right(hint, &mut rest, buffer, frame);
+        }
     }
+}
+
+/// Returns the keys that heal what is cut, and that restart the selected replica.
+fn remedy_keys(layer: KeymapLayer, ui: &Ui, snapshot: &Snapshot) -> Vec<KeyHint> {
+    let node = ui.selection.replica;
+    let mut keys = Vec::new();
+    if !snapshot.view.partitions.is_empty() {
+        keys.extend(hint(layer, Action::Heal, "heal"));
+    }
+    if snapshot.view.replica(node).status != NodeStatus::Up && !snapshot.is_gone(node) {
+        keys.extend(hint(layer, Action::Restart, "restart"));
+    }
+    keys
 }
 
 /// Returns true if something has happened, and neither the clock nor a script is about to add to it.
@@ -612,11 +702,9 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     if !is_running && waits {
         hints.add_usual(Action::PauseOrRun, snapshot);
     }
-    if !snapshot.view.partitions.is_empty() {
-        hints.add_usual(Action::Heal, snapshot);
-    }
-    if snapshot.view.replica(ui.selection.replica).status != NodeStatus::Up {
-        hints.add_usual(Action::Restart, snapshot);
+    // The remaining suggestions are weak, and must not take the place of the key for the views.
+    if hints.has_fixed_keys && !remedy_keys(hints.layer, ui, snapshot).is_empty() {
+        return;
     }
     if snapshot.is_busy() || snapshot.run().simulation().workload_running() {
         hints.add_usual(Action::PauseOrRun, snapshot);

@@ -23,6 +23,12 @@ pub(crate) struct TabBar<'a> {
 }
 
 impl TabBar<'_> {
+    /// Returns the columns of all tabs.
+    pub(crate) fn width(&self) -> u16 {
+        let widths = View::VARIANTS.iter().map(|view| view.title().len() + 2);
+        cells(widths.sum())
+    }
+
     /// Draws the tabs around the column `centre`, or further right if the title can use the room.
     /// They always leave it the least of `title_widths`. Returns the area to their left.
     pub(crate) fn draw(
@@ -34,7 +40,7 @@ impl TabBar<'_> {
         frame: &mut LastFrame,
     ) -> Rect {
         let width = |view: &View| cells(self.label(*view).len());
-        let all: u16 = View::VARIANTS.iter().map(width).sum();
+        let all = self.width();
         let after = |title_width: &u16| area.x.saturating_add(*title_width).saturating_add(1);
         let last = area.right().saturating_sub(all);
         let (views, start) = if after(title_widths.start()) <= last {

@@ -8,11 +8,45 @@ use rand::seq::IndexedRandom as _;
 use super::walk::{Input, Law, LawResult, Moment, Start, Walker, parse, require};
 use crate::tui::keys::Action;
 
-pub(super) const LAWS: &[Law] = &[Law::when(
-    "the keys that write, read, partition and crash stay in their columns",
-    |it| !fixed_keys(it).is_empty(),
-    keys_stay,
-)];
+pub(super) const LAWS: &[Law] = &[
+    Law::when(
+        "the keys that write, read, partition and crash stay in their columns",
+        |it| !fixed_keys(it).is_empty(),
+        keys_stay,
+    ),
+    Law::when(
+        "whatever undoes a standing fault is named on the screen",
+        |it| {
+            it.tab.is_some() && it.is_at_least(80, 18) && !it.has_remote && !remedies(it).is_empty()
+        },
+        remedies_are_named,
+    ),
+];
+
+/// Returns the words of the keys that would end a fault, by the state of the simulation.
+fn remedies(moment: &Moment) -> Vec<&'static str> {
+    let simulation = moment.newest.run().simulation();
+    let selected = moment.selection.replica;
+    let mut pairs = simulation
+        .node_ids()
+        .flat_map(|from| simulation.node_ids().map(move |to| (from, to)));
+    let mut words = Vec::new();
+    if pairs.any(|(from, to)| simulation.partitions().blocks(from, to)) {
+        words.push("P heal");
+    }
+    if !moment.newest.view.is_up(selected) && !moment.newest.is_gone(selected) {
+        words.push("C restart");
+    }
+    words
+}
+
+fn remedies_are_named(moment: &Moment) -> LawResult {
+    let row = moment.rows().last().ok_or("no row of keys")?;
+    let missing = remedies(moment)
+        .into_iter()
+        .find(|words| !row.contains(words));
+    require(missing.is_none(), || format!("no {missing:?}"))
+}
 
 /// Returns each of these keys in the last row, with its column. A remote has a row of its own.
 fn fixed_keys(moment: &Moment) -> Vec<(Action, u16)> {

@@ -8,6 +8,7 @@ use super::{
     pictures::{TIERS, lesson},
 };
 use crate::course::lessons::untaught_terms;
+use crate::tui::state::SidePanel;
 use crate::{presets::builtin_presets, tui::state::View};
 use laggard_testkit::built_in;
 
@@ -73,7 +74,8 @@ fn a_panel_replaces_the_tab_bar_and_leaves_every_card_in_sight() {
         for (width, height) in TIERS {
             let buffer = driver.buffer(width, height);
             let text = rows(&buffer).join("\n");
-            assert!(!text.contains("Metrics"), "{text}");
+            let has_panel = driver.ui.side_panel != SidePanel::Closed;
+            assert!(!(has_panel && text.contains("Metrics")), "{text}");
             assert_eq!(driver.ui.frame.cards.len(), 3, "{text}");
             for card in &driver.ui.frame.cards {
                 let inside: String = card.positions().map(|at| buffer[at].symbol()).collect();

@@ -148,7 +148,7 @@ fn the_only_key_is_named_in_full_where_there_is_room() {
     let name = "a-key-with-a-name-of-some-length";
     let mut scenario = favourite_colour(3);
     scenario.keys = vec![name.into()];
-    let mut driver = Driver::new(scenario);
+    let mut driver = Driver::played(scenario, "r");
     assert!(rows(&driver.buffer(80, 24))[0].contains(name));
     assert!(rows(&driver.buffer(40, 28))[0].contains("a-key"));
 

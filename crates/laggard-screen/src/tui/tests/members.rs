@@ -231,7 +231,7 @@ fn under_every_protocol_a_replica_is_drawn_while_it_joins_and_is_gone_after_an_u
         let count = driver.snapshot().view.replicas.len();
         driver.keys("w|| :add-replica⏎");
         driver.keys(&(count + 1).to_string());
-        let text = driver.text(160, 36);
+        let text = driver.text(150, 36);
         assert!(text.contains("JOINING"), "{name}\n{text}");
         draw_everything(&mut driver);
 

@@ -12,6 +12,7 @@ use super::{
     truth::text_of,
 };
 use crate::presets::builtin_presets;
+use crate::tui::frame::draw::inner_width;
 
 /// Returns what `area` says in ordinary type and in block letters, without blanks.
 fn words_in(area: Rect, driver: &Driver, buffer: &Buffer) -> String {
@@ -38,7 +39,7 @@ fn check_question(driver: &mut Driver, width: u16, height: u16) -> u16 {
     let band = frame.question.expect("a band");
     let squeezed = |text: &str| text.split_whitespace().collect::<String>();
     assert_eq!(words_in(band, driver, &buffer), squeezed(&question));
-    assert_eq!(band.width, frame.views[0].0.width, "{screen}");
+    assert_eq!(band.width, inner_width(width), "{screen}");
     assert!(
         buffer[band.as_position()]
             .modifier
