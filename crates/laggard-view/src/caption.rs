@@ -19,6 +19,7 @@
 //! | `cache` | events at the cache |
 //! | `busy` | the totals of a run with too many events to report each |
 //! | `traffic` | the user's own events among those of a workload, and the score of each fault |
+//! | `traffic_trouble` | why the requests of a workload have failed or were stale |
 //! | `words` | the names and values that all captions use |
 
 mod anomalies;
@@ -35,6 +36,7 @@ mod network;
 mod operations;
 mod outlook;
 mod traffic;
+mod traffic_trouble;
 mod words;
 
 use laggard_explain::sentences::CopyState;

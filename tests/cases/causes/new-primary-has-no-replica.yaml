@@ -1,5 +1,5 @@
 # says: After its promotion, spare had no running replica left to confirm the write.
-# says: spare got no confirmation in time
+# says: spare got only 1 of 2 replies in time
 # never says: would have succeeded
 title: A promotion is not marked because the write would otherwise have been an errant one
 system: mariadb

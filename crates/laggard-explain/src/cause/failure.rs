@@ -11,6 +11,8 @@ use laggard_sim::{
     },
 };
 
+use crate::sentences::ReplyCount;
+
 use super::{
     builder::CauseBuilder, kind::CauseKind, line::Role, observation::Observation, past::look_ahead,
     rule, write::sql_event,
@@ -313,6 +315,14 @@ fn lacks_primary(
         | OperationOutcome::Mongo(MongoError::NoPrimaryFound)
         | OperationOutcome::Sql(SqlError::NoServer) => true,
         OperationOutcome::TimedOut { lost: Some(_), .. } => false,
+        // A primary that gets too few replies steps down, which is a consequence too.
+        _ if ReplyCount::of_timeout(operation, settings).is_some()
+            && operation
+                .coordinator
+                .is_some_and(|primary| is_running(simulation, primary)) =>
+        {
+            false
+        }
         _ => !operation.act.is_read(),
     };
     let has_role = settings.primary().is_some() || settings.sql().is_some();

@@ -14,7 +14,9 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 
 use super::words::FactWords;
-use crate::sentences::{RequestRouter, ending_text, past_outcome_text, short_duration};
+use crate::sentences::{
+    RequestRouter, ending_text, past_ending_of, past_outcome_text, short_duration,
+};
 
 /// An operation that has ended. The ledger remembers those that ended last, and the history those
 /// that began last.
@@ -266,11 +268,14 @@ impl FactWords<'_> {
         let kind = ended
             .action
             .map_or(OperationKind::Write, KeyOperation::kind);
-        let server = self
+        let recorded = self
             .operation(op)
-            .and_then(|operation| RequestRouter::of(&self.names).server_of(operation))
-            .unwrap_or(ended.contact);
-        let error = past_outcome_text(outcome, &self.replica(server), kind, &self.names);
+            .filter(|operation| operation.answer.as_ref() == Some(outcome));
+        let error = recorded
+            .and_then(|it| past_ending_of(it, |node| self.replica(node), &self.names))
+            .unwrap_or_else(|| {
+                past_outcome_text(outcome, &self.replica(ended.contact), kind, &self.names)
+            });
         let is_refused = outcome.last_answer().is_refusal();
         let verb = ending_text(outcome);
         let ending = match (outcome, error.code) {

@@ -13,8 +13,7 @@ use laggard_support::text::pluralize;
 
 use super::{
     client_name,
-    outcomes::outcome_text,
-    routing::RequestRouter,
+    outcomes::ending_of,
     short_duration,
     text::{join_or_nothing, shortened},
 };
@@ -75,9 +74,7 @@ pub fn answer_text(
         coordinator,
         asked,
         answered,
-        answer,
         returned,
-        act,
         ..
     } = operation;
     let coordinator = coordinator.map(|node| format!("{} coordinated", names.node(node)));
@@ -94,13 +91,8 @@ pub fn answer_text(
     } else {
         "so far"
     };
-    let server = RequestRouter::of(names).server_of(operation);
-    let replica = server.map_or("?", |node| names.node(node));
-    let result = answer.as_ref().map(|outcome| {
-        outcome_text(outcome, replica, act.kind(), names)
-            .with_code()
-            .text
-    });
+    let ending = ending_of(operation, |node| names.node(node).to_owned(), names);
+    let result = ending.map(|ending| ending.with_code().text);
     let result = result.as_deref().unwrap_or("no answer yet");
     let when = returned.map_or_else(String::new, |returned| {
         format!(

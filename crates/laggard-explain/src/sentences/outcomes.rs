@@ -1,9 +1,9 @@
 //! How an operation ended, and what became of an acknowledged write. The event list, the table of
 //! operations, HTTP errors and exports take their words from here.
 
-use laggard_run::check::WriteOutcome;
+use laggard_run::check::{WriteOutcome, run_history::RunOperation};
 use laggard_sim::{
-    DisplayNames,
+    DisplayNames, NodeId,
     OperationOutcome::{
         self, ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected,
         Found, Loading, NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary,
@@ -25,6 +25,7 @@ use super::{
     failure::Failure,
     mongodb::{add_error_code, mongo_error_text},
     outcome_parts::{OutcomeText, Tense, coded, labelled, unknown_outcome_advice},
+    replies::ReplyCount,
     routing::RequestRouter,
     sql::sql_dialect,
     text::{guarantee_text, versions_text},
@@ -52,6 +53,50 @@ pub(crate) fn past_outcome_text(
     describe(outcome, replica, operation, names, &Tense::PAST)
 }
 
+/// Describes how an operation of a run has ended, or returns `None` while it waits. Unlike its client,
+/// the run knows who has collected the replies, and how many.
+pub fn ending_of(
+    operation: &RunOperation,
+    name_of: impl Fn(NodeId) -> String,
+    names: &DisplayNames,
+) -> Option<OutcomeText> {
+    describe_ending(operation, &name_of, names, &Tense::PRESENT)
+}
+
+/// Works like [`ending_of`], but gives the reason in the past tense.
+pub(crate) fn past_ending_of(
+    operation: &RunOperation,
+    name_of: impl Fn(NodeId) -> String,
+    names: &DisplayNames,
+) -> Option<OutcomeText> {
+    describe_ending(operation, &name_of, names, &Tense::PAST)
+}
+
+fn describe_ending(
+    operation: &RunOperation,
+    name_of: &dyn Fn(NodeId) -> String,
+    names: &DisplayNames,
+    tense: &Tense,
+) -> Option<OutcomeText> {
+    let outcome = operation.answer.as_ref()?;
+    let kind = operation.act.kind();
+    let settings = &names.scenario().settings;
+    let server = RequestRouter::of(names).server_of(operation);
+    let name = |node: Option<NodeId>| node.map_or_else(|| "?".to_owned(), name_of);
+    let Some(ReplyCount { received, required }) = ReplyCount::of_timeout(operation, settings)
+    else {
+        return Some(describe(outcome, &name(server), kind, names, tense));
+    };
+    let counted = TimedOut {
+        received,
+        required,
+        lost: None,
+    };
+    let collector = name(operation.coordinator.or(server));
+    let text = general_outcome_text(&counted, &collector, kind, names, tense);
+    Some(with_system_code(text, outcome, kind, names))
+}
+
 fn describe(
     outcome: &OperationOutcome,
     replica: &str,
@@ -60,6 +105,15 @@ fn describe(
     tense: &Tense,
 ) -> OutcomeText {
     let text = general_outcome_text(outcome, replica, operation, names, tense);
+    with_system_code(text, outcome, operation, names)
+}
+
+fn with_system_code(
+    text: OutcomeText,
+    outcome: &OperationOutcome,
+    operation: OperationKind,
+    names: &DisplayNames,
+) -> OutcomeText {
     if names.scenario().settings.is_mongodb() {
         add_error_code(text, outcome.last_answer(), operation)
     } else {
@@ -458,9 +512,9 @@ fn timeout_reason(
     let settings = &names.scenario().settings;
     let has_primary = settings.primary().is_some() || settings.sql().is_some();
     let count = format!("{replica} got only {received} of {required} replies in time");
-    match received {
-        _ if !has_primary || operation == Read => count,
-        1 => format!("{replica} got no confirmation in time"),
-        _ => format!("{count}, counting its own"),
+    if has_primary && operation == Write {
+        format!("{count}, counting its own")
+    } else {
+        count
     }
 }

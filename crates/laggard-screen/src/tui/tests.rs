@@ -71,6 +71,7 @@ mod random;
 mod region_laws;
 pub(crate) mod regions;
 mod rehearsal;
+mod reply_laws;
 mod ribbon_laws;
 mod ribbons;
 mod script;

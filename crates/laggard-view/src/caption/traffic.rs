@@ -1,10 +1,13 @@
-//! The captions of a run with a workload. They report what the user did, and leave the workload's
-//! own operations to the score.
+//! The captions of a run with a workload. They report what the user did, and why the workload's
+//! own operations go wrong. The score counts those.
 
 use laggard_run::check::Anomaly;
-use laggard_sim::action::Command;
+use laggard_sim::{SimDuration, action::Command};
 
 use super::{Caption, CaptionKind, Captions, latest::Event, words::MAX_LOOKBACK};
+
+/// After this time, what a change has cost takes the place of what it was expected to do.
+const READING_TIME: SimDuration = SimDuration::secs(3);
 
 impl Captions<'_> {
     /// Returns true if the caption skips the events of a workload. It does so until the workload
@@ -41,7 +44,11 @@ impl Captions<'_> {
             } else {
                 "The workload has stopped."
             };
-            return Caption::new(CaptionKind::Workload, lead, "");
+            return Caption::new(
+                CaptionKind::Workload,
+                lead,
+                self.traffic_trouble_text(0).unwrap_or_default(),
+            );
         };
         // The usual caption of a read names a replica, but no replica has answered this one.
         if let Event::Operation(read) = event
@@ -59,7 +66,32 @@ impl Captions<'_> {
         if caption.kind == CaptionKind::Healed && self.snapshot.view.partitions.is_empty() {
             caption.rest.clear();
         }
+        let is_change = matches!(
+            caption.kind,
+            CaptionKind::Partitioned
+                | CaptionKind::Healed
+                | CaptionKind::Fault(..)
+                | CaptionKind::Promoted(_)
+                | CaptionKind::Command
+        );
+        let changed = event.position();
+        let trouble = if !is_change {
+            None
+        } else if caption.rest.is_empty() {
+            self.traffic_trouble_text(0)
+        } else if self.snapshot.run.position().time.since(changed.time) > READING_TIME {
+            self.traffic_trouble_text(changed.step)
+        } else {
+            None
+        };
+        caption.rest = trouble.unwrap_or(caption.rest);
         caption
+    }
+
+    /// Says why the requests that ended after `step` have failed, or else why they were stale.
+    fn traffic_trouble_text(&self, step: u64) -> Option<String> {
+        self.traffic_failure_text(step)
+            .or_else(|| self.traffic_staleness_text(step))
     }
 
     /// Returns the latest event that the workload did not make, unless the run has forgotten it.

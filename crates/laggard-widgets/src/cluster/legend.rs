@@ -28,7 +28,7 @@ use super::{
     ink::without_fills,
     marks,
     printed::last_line,
-    quorum::{NO_OVERLAP, Quorums},
+    quorum::{NO_OVERLAP, Quorums, answer_count},
     scene::{Scene, is_grid},
     sides::SideLetters,
     transfer::Transfer,
@@ -464,7 +464,7 @@ impl<'a> Legend<'a> {
             let Some(operation) = operation else {
                 continue;
             };
-            let count = operation.answered.len();
+            let count = answer_count(operation);
             let texts = [format!("{count} {verb} {noun}"), format!("{count} {verb}")];
             let mark = self.span(format!("{mark} "), ColourRole::Title);
             let forms = texts.map(|text| mark.clone() + self.span(text, ColourRole::Text));

@@ -4,7 +4,7 @@
 
 use std::cmp::Reverse;
 
-use laggard_explain::sentences::possessive;
+use laggard_explain::sentences::{ReplyCount, possessive};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     NodeId, OperationOutcome, SharedSort, action::Membership, protocol::leaderless::policy::Quorum,
@@ -167,6 +167,7 @@ impl<'a> Quorums<'a> {
         draw_members(
             scene,
             &Banner::new(Tone::Strong, forms),
+            &Banner::new(Tone::Strong, ["confirmed too", "confirmed", "write"]),
             &write.answered,
             cards,
             y,
@@ -201,6 +202,7 @@ impl<'a> Quorums<'a> {
         draw_members(
             scene,
             &Banner::new(Tone::Accent, forms),
+            &Banner::new(Tone::Accent, ["answered too", "answered", "read"]),
             &read.answered,
             cards,
             y,
@@ -222,10 +224,11 @@ fn stand_ins(scene: &Scene<'_>, write: &RunOperation) -> Option<String> {
 }
 
 /// Draws `banner` along the cards of `members`, with a gap at each other card and at each wall. The
-/// widest piece has the whole text, and the others have its shortest form.
+/// widest piece has the whole text, and the others have `short`.
 fn draw_members(
     scene: &Scene<'_>,
     banner: &Banner,
+    short: &Banner,
     members: &[NodeId],
     cards: &[Placement],
     y: u16,
@@ -240,16 +243,15 @@ fn draw_members(
         .filter(|group| is_member(&group[0]));
     let mut pieces: Vec<Rect> = groups.map(|group| row_along(group, y)).collect();
     pieces.shared_sort_by_key(|piece| Reverse(piece.width));
-    let short = Banner::new(banner.tone, banner.forms.last());
     for (index, piece) in pieces.into_iter().enumerate() {
-        let banner = if index == 0 { banner } else { &short };
+        let banner = if index == 0 { banner } else { short };
         banner.draw(piece, scene.styles, buffer);
     }
 }
 
 /// Returns the forms for a narrow banner. That answers are missing matters more than the client.
 fn short_forms(operation: &RunOperation, owner: &str, noun: &str) -> [String; 2] {
-    let longer = if operation.answered.len() < operation.required.into() {
+    let longer = if ReplyCount::of(operation).is_short() {
         format!("{noun}: {}", answer_count(operation))
     } else {
         format!("{owner} {noun}")
@@ -258,11 +260,11 @@ fn short_forms(operation: &RunOperation, owner: &str, noun: &str) -> [String; 2]
 }
 
 /// Returns the number of replicas that have answered, with the number needed if they are too few.
-fn answer_count(operation: &RunOperation) -> String {
-    let count = operation.answered.len();
-    if count < operation.required.into() {
-        format!("{count} of {}", operation.required)
+pub(super) fn answer_count(operation: &RunOperation) -> String {
+    let count = ReplyCount::of(operation);
+    if count.is_short() {
+        format!("{} of {}", count.received, count.required)
     } else {
-        count.to_string()
+        count.received.to_string()
     }
 }

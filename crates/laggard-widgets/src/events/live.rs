@@ -4,8 +4,8 @@
 use laggard_explain::{
     EventCategory, EventLine,
     sentences::{
-        self, anomaly_text, answer_text, guarantee_text, is_second_person, operation_status_text,
-        outcome_text, request_text, write_outcome_text,
+        self, anomaly_text, answer_text, ending_of, guarantee_text, is_second_person,
+        operation_status_text, request_text, write_outcome_text,
     },
 };
 use laggard_history::HistoryOutcome;
@@ -230,12 +230,8 @@ impl<'a> RunRows<'a> {
         } else {
             format!("breaks {}", broken.join(", "))
         };
-        let label = match &operation.answer {
-            Some(outcome) => {
-                outcome_text(outcome, "", operation.act.kind(), self.snapshot.names()).label
-            }
-            None => String::new(),
-        };
+        let ending = ending_of(operation, |_| String::new(), self.snapshot.names());
+        let label = ending.map_or_default(|ending| ending.label);
 
         if let Some(kind) = verdict.filter(|kind| kind.is_trouble() && operation.has_succeeded()) {
             let guarantee = match &kind {

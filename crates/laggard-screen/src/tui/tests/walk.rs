@@ -51,7 +51,7 @@ pub(super) use self::{
 use super::{
     advice_laws, brief_laws, captions, card_laws, contrast, control_laws, diagram_laws,
     first_write, grid_laws, highlight_laws, idle, incidents, label_laws, last_action, network_laws,
-    ribbon_laws, side_laws, story, synonyms, traffic,
+    reply_laws, ribbon_laws, side_laws, story, synonyms, traffic,
 };
 use crate::{
     presets::builtin_presets,
@@ -78,6 +78,7 @@ static LAWS: LazyLock<Vec<Law>> = LazyLock::new(|| {
         label_laws::LAWS,
         last_action::LAWS,
         network_laws::LAWS,
+        reply_laws::LAWS,
         side_laws::LAWS,
         story::LAWS,
         synonyms::LAWS,

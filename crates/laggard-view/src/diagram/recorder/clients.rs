@@ -5,7 +5,7 @@ use std::{
     sync::Arc,
 };
 
-use laggard_explain::sentences::Failure;
+use laggard_explain::sentences::{Failure, ReplyCount};
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, OperationId, OperationOutcome,
@@ -254,7 +254,7 @@ impl Recorder {
                 }
                 EventKind::AttemptFailed { op, ref outcome } => {
                     if let Some(request) = self.requests.get(op).cloned() {
-                        self.record_failure(op, &request, outcome);
+                        self.record_failure(op, &request, outcome, step);
                     }
                 }
                 EventKind::Answered { op, ref outcome } => {
@@ -278,7 +278,7 @@ impl Recorder {
     ) {
         let [client, replica] = [Actor::Client(request.client), Actor::Replica(request.node)];
         if !outcome.is_ok() {
-            return self.record_failure(op, request, outcome);
+            return self.record_failure(op, request, outcome, step);
         }
         let settings = self.simulation().settings();
         let mut signs = Vec::new();
@@ -347,7 +347,13 @@ impl Recorder {
     }
 
     /// Draws an error. Only a refusal by a running replica is certainly a message.
-    fn record_failure(&mut self, op: OperationId, request: &Request, outcome: &OperationOutcome) {
+    fn record_failure(
+        &mut self,
+        op: OperationId,
+        request: &Request,
+        outcome: &OperationOutcome,
+        step: Step<'_>,
+    ) {
         if *outcome == OperationOutcome::ClientLeft {
             return;
         }
@@ -368,12 +374,10 @@ impl Recorder {
             let name = self.simulation().names().node(request.node).to_owned();
             signs.push((replica, Sign::Reason(format!("{name} is down"), None)));
         }
-        if let OperationOutcome::TimedOut {
-            received,
-            required,
-            lost: None,
-        } = *outcome.last_answer()
-            && required > 1
+        let settings = self.simulation().settings();
+        if let Some(operation) = step.judged.history().operation(op)
+            && let Some(ReplyCount { received, required }) =
+                ReplyCount::of_timeout(operation, settings)
         {
             let long = format!("needed {required} replies, got {received}");
             signs.push((

@@ -100,6 +100,9 @@ pub(super) fn all() -> Vec<(Start, String)> {
     let elections = [
         format!("{FAILOVER}; w; Space (2 s); c; (20 s); 2 r; w; (9 s);"),
         format!("{RAFT}; 1 p; 2 p; 1 w; (21 s);"),
+        // Too few replies: at a primary that steps down, and for a write that a follower passes on.
+        format!("{RAFT}; 1 p 2 p 1 w (17 s); Tab; Tab;"),
+        format!("{RAFT}; 3 c 4 c 5 c 2 w (17 s); Tab; Tab;"),
     ];
     stories
         .chain(elections.map(|keys| (opening(), keys)))
