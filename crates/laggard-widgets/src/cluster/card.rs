@@ -785,7 +785,8 @@ impl CardWidget<'_> {
     fn value_chip(&self, width: u16) -> Line<'static> {
         let has_version = match self.card.face {
             Face::Absent(_) => matches!(self.card.version, CardVersion::Number(_)),
-            _ => true,
+            // After a number, a count such as `1/3` would read as a fraction.
+            _ => !matches!(self.card.version, CardVersion::Updates { .. }),
         };
         let version = if has_version {
             self.card.short_version()

@@ -34,7 +34,7 @@ pub(super) enum Detail {
 }
 
 /// One entry in words.
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub(super) struct Clause {
     pub(super) subject: Option<String>,
     /// The least detail at which the clause is shown.

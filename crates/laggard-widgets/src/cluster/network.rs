@@ -74,7 +74,10 @@ impl Network<'_> {
             if let Some(source) = wire.link.source() {
                 let dim = self.scene.styles.style(ColourRole::Dim);
                 let style = if rank == LineRank::Plain { dim } else { style };
-                surface.draw_tip(&wire.route_from(source), style);
+                let is_cut =
+                    wire.link.is_cut() && wire.link.state != LinkState::OneWay { from: source };
+                let sign = is_cut.then_some("×");
+                surface.draw_tip(&wire.route_from(source), sign, style);
             }
         }
     }

@@ -10,7 +10,10 @@
 //! marks, and it is hidden in a comparison and while a script speaks.
 //!
 //! A full row first leaves out where and how quickly each operation was answered, then what its
-//! neighbours imply, and last the oldest commands.
+//! neighbours imply. To keep a fault, it then only counts the oldest operations after that fault, as
+//! in `3 writes`. Last, it leaves out the oldest commands.
+
+use std::mem::take;
 
 use laggard_explain::sentences::CommandLabel;
 use laggard_run::check::run_history::RunOperation;
@@ -18,6 +21,7 @@ use laggard_sim::{
     action::{Command, NodeFault},
     protocol::primary::PromotionCause,
 };
+use laggard_support::text::pluralize;
 use laggard_term::theme::{ColourRole, Styles};
 use laggard_view::{
     Highlight, MaskedSnapshot, OperationPart, RepairMechanism, Story, StoryEntry, Topic,
@@ -31,7 +35,7 @@ use crate::{
     lanes::verdict::LaneVerdict,
 };
 
-/// No row has room for more entries than this.
+/// No row has room for more entries than this, unless it only counts some.
 const MAX_ENTRIES: usize = 12;
 /// From this number of the user's actions on, the picture no longer shows their order.
 const MIN_ACTIONS: usize = 3;
@@ -66,24 +70,36 @@ impl<'a> StoryRow<'a> {
     pub fn line(&self, width: u16) -> Option<Statement> {
         let entries = self.story.entries.iter();
         let entries: Vec<&StoryEntry<'_>> = entries.filter(|it| !self.repeats_card(it)).collect();
+        let oldest_fault = entries.iter().position(|entry| is_fault(entry));
         let skipped = entries.len().saturating_sub(MAX_ENTRIES);
+        let skipped = oldest_fault.map_or(skipped, |fault| fault.min(skipped));
         let entries = &entries[skipped..];
         let mut clauses: Vec<Clause> = entries.iter().map(|entry| self.clause(entry)).collect();
         mark_implied(entries, &mut clauses);
-        let repeats: Vec<&[Clause]> = clauses.chunk_by(PartialEq::eq).collect();
-        let fitting = |first: usize, detail| {
-            let is_whole = self.story.is_whole && skipped + first == 0;
-            let line = self.join(&repeats[first..], is_whole, detail);
+        // The row begins at `first`, and only counts the operations from there to `told`.
+        let fitting = |first: usize, told: usize, detail| {
+            let counted = self.count_operations(&entries[first..told], &clauses[first..told]);
+            let shown: Vec<&Clause> = counted.iter().chain(&clauses[told..]).collect();
+            let line = self.join(&shown, self.story.is_whole && skipped + first == 0, detail);
             (line.width() <= width.into()).then_some(line)
         };
-        let first = (0..repeats.len()).find(|first| fitting(*first, Detail::Least).is_some())?;
+        let last = entries.len().checked_sub(1)?;
+        let mut starts = (0..=last).filter(|at| *at == 0 || clauses[at - 1] != clauses[*at]);
+        let (first, told) = starts.find_map(|first| {
+            let fits = |told: &usize| fitting(first, *told, Detail::Least).is_some();
+            let told = if is_fault(entries[first]) && fits(&last) {
+                (first..=last).find(fits)
+            } else {
+                (last - first < MAX_ENTRIES && fits(&first)).then_some(first)
+            };
+            Some((first, told?))
+        })?;
         let line = [Detail::Full, Detail::Placed, Detail::Brief, Detail::Least]
             .into_iter()
-            .find_map(|detail| fitting(first, detail))?;
+            .find_map(|detail| fitting(first, told, detail))?;
 
-        let left_out: usize = repeats[..first].iter().map(|equal| equal.len()).sum();
         let mut items = Vec::new();
-        for entry in &entries[left_out..] {
+        for entry in &entries[told..] {
             // A request does not tell the outcome.
             if let StoryEntry::Operation(operation, part, verdict) = entry
                 && *part != OperationPart::Request
@@ -95,6 +111,45 @@ impl<'a> StoryRow<'a> {
             }
         }
         Some(Statement { line, items })
+    }
+
+    /// Returns the `clauses` of the commands and promotions among `entries`, and between them the
+    /// number of requests.
+    fn count_operations(&self, entries: &[&StoryEntry<'_>], clauses: &[Clause]) -> Vec<Clause> {
+        let mut kept = Vec::new();
+        let mut requests = Vec::new();
+        for (entry, clause) in entries.iter().zip(clauses) {
+            match entry {
+                StoryEntry::Command(_) | StoryEntry::Promoted(..) => {
+                    kept.extend(self.count_clause(&take(&mut requests)));
+                    kept.push(clause.clone());
+                }
+                StoryEntry::Operation(it, OperationPart::Whole | OperationPart::Request, _) => {
+                    requests.push(*it);
+                }
+                StoryEntry::Operation(..) | StoryEntry::Ignored(..) | StoryEntry::CaughtUp(..) => {}
+            }
+        }
+        kept.extend(self.count_clause(&requests));
+        kept
+    }
+
+    /// Returns words such as `2 writes` or `1 failed read`, or `None` if there is no request.
+    fn count_clause(&self, requests: &[&RunOperation]) -> Option<Clause> {
+        let is_read = requests.first()?.act.is_read();
+        let noun = if requests.iter().any(|it| it.act.is_read() != is_read) {
+            "request"
+        } else if is_read {
+            "read"
+        } else {
+            "write"
+        };
+        let have_failed = requests
+            .iter()
+            .all(|it| it.answer.is_some() && !it.has_succeeded());
+        let adjective = if have_failed { "failed " } else { "" };
+        let text = pluralize(requests.len() as u64, &format!("{adjective}{noun}"));
+        Some(self.words.start(None, text))
     }
 
     /// Returns true if the picture has the verdict on an operation.
@@ -109,15 +164,15 @@ impl<'a> StoryRow<'a> {
                 if self.is_on_card(operation))
     }
 
-    /// Joins groups of equal clauses. Clauses that follow each other share their subject.
-    fn join(&self, repeats: &[&[Clause]], is_whole: bool, detail: Detail) -> Line<'static> {
+    /// Joins clauses, and counts equal ones. Clauses that follow each other share their subject.
+    fn join(&self, clauses: &[&Clause], is_whole: bool, detail: Detail) -> Line<'static> {
         let mut line = Line::default();
         if !is_whole {
             line.push_span(self.words.styles.span("… ", ColourRole::Dim));
         }
         let mut last_subject = None;
-        for (index, equal) in repeats
-            .iter()
+        for (index, equal) in clauses
+            .chunk_by(PartialEq::eq)
             .filter(|equal| equal[0].least <= detail)
             .enumerate()
         {
@@ -220,6 +275,22 @@ impl<'a> StoryRow<'a> {
             word.plain_span(styles)
         };
         self.words.operation(operation, part, Some(word))
+    }
+}
+
+/// Returns true for a fault or a change of the leader, which explain what follows them.
+fn is_fault(entry: &StoryEntry<'_>) -> bool {
+    match entry {
+        StoryEntry::Command(logged) => match logged.command {
+            Command::Fault(fault, _) => !matches!(fault, NodeFault::Restart | NodeFault::Thaw),
+            Command::Partition { .. }
+            | Command::Promote(..)
+            | Command::Message { .. }
+            | Command::Copy(_) => true,
+            _ => false,
+        },
+        StoryEntry::Promoted(..) => true,
+        StoryEntry::Operation(..) | StoryEntry::Ignored(..) | StoryEntry::CaughtUp(..) => false,
     }
 }
 

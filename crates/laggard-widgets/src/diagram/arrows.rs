@@ -9,7 +9,7 @@ use std::ops::Range;
 use laggard_sim::SharedSort;
 use laggard_support::text_layout::cells;
 use laggard_term::theme::ColourRole;
-use laggard_view::diagram::{Actor, Arrow, Fate, Sign};
+use laggard_view::diagram::{Actor, Arrow, Content, Fate, Sign};
 use ratatui::{layout::Position, style::Style, text::Span};
 
 use super::{
@@ -287,7 +287,12 @@ impl Scene<'_> {
         let Place::At(y) = route.enters else {
             return;
         };
-        let (symbol, style) = self.tip_of(route.arrow, route.ends_at_wall, route.goes_left());
+        let (symbol, style) = self.tip_of(
+            route.arrow,
+            route.style,
+            route.ends_at_wall,
+            route.goes_left(),
+        );
         canvas.put(route.tip, y, symbol, style, Use::Solid);
     }
 
@@ -494,6 +499,7 @@ impl<W> Scene<'_, W> {
     pub(super) fn tip_of(
         &self,
         arrow: &Arrow,
+        ink: Style,
         ends_at_wall: bool,
         goes_left: bool,
     ) -> (&'static str, Style) {
@@ -501,14 +507,19 @@ impl<W> Scene<'_, W> {
             Fate::Blocked | Fate::Lost if self.picture.emphasis.has_arrow(arrow) => {
                 ("×", self.styles.alarm())
             }
-            Fate::Blocked | Fate::Lost => ("×", self.ink(arrow)),
+            Fate::Blocked | Fate::Lost => ("×", ink),
             _ if ends_at_wall => ("×", self.styles.style(ColourRole::Trouble)),
-            _ => (if goes_left { "◄" } else { "►" }, self.ink(arrow)),
+            _ => (if goes_left { "◄" } else { "►" }, ink),
         }
     }
 
     pub(super) fn ink(&self, arrow: &Arrow) -> Style {
-        match arrow.label.content.as_ref().and_then(colour) {
+        self.ink_of(arrow, arrow.label.content.as_ref())
+    }
+
+    /// Returns the style of an `arrow` that stands for `content`.
+    pub(super) fn ink_of(&self, arrow: &Arrow, content: Option<&Content>) -> Style {
+        match content.and_then(colour) {
             _ if !self.picture.emphasis.has_arrow(arrow) => self.styles.style(ColourRole::Dim),
             Some(value) if self.styles.has_colour(&value) => self.styles.ink(&value),
             _ => self.styles.style(ColourRole::Text),

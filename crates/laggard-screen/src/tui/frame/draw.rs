@@ -224,7 +224,7 @@ impl<'a> Canvas<'a> {
         Header::new(self.ui, self.snapshot, has_tabs.then_some(self.ui.view))
             .naming_program(names_program)
             .with_first_settings(change.map(|row| self.snapshot.before_row(row)))
-            .with_drawn_keys(self.frame.network.keys.clone())
+            .with_drawn_keys(self.frame.drawn_keys())
             .render(header, self.buffer, &mut self.frame);
     }
 

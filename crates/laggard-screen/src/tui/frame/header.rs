@@ -152,8 +152,12 @@ impl<'a> Header<'a> {
     /// Returns the step and the shown key, in ever shorter forms.
     fn subtitles(&self) -> Vec<String> {
         let key_count = self.snapshot.view.keys.len();
-        let name = self.snapshot.view.key_name(self.snapshot.focus.key);
-        let number = self.snapshot.focus.key.index() + 1;
+        let key = match self.drawn_keys[..] {
+            [only] => only,
+            _ => self.snapshot.focus.key,
+        };
+        let name = self.snapshot.view.key_name(key);
+        let number = key.index() + 1;
         let long_form = match self.drawn_keys.len() {
             0 | 1 if key_count > 1 => format!("{name}, key {number} of {key_count}"),
             drawn if drawn == key_count || key_count == 1 => format!("key: {name}"),

@@ -1,7 +1,7 @@
 //! The positions of cards, key hints and views in the last frame, for the mouse and the arrow keys.
 
 use laggard_preset::settings::Setting;
-use laggard_sim::{ClientId, NodeId, OperationId, SimDuration};
+use laggard_sim::{ClientId, KeyId, NodeId, OperationId, SimDuration};
 use laggard_widgets::{
     cluster::NetworkLayout,
     diagram::DiagramLayout,
@@ -91,6 +91,16 @@ pub(crate) fn item_at<T: Copy>(items: &[(Rect, T)], at: Position) -> Option<T> {
 }
 
 impl LastFrame {
+    /// Returns the keys that the cards show, or else the key in whose colours the lifelines end.
+    pub(crate) fn drawn_keys(&self) -> Vec<KeyId> {
+        let layout = self.diagram.as_ref().and_then(|it| it.brief.as_ref());
+        let last = layout.and_then(|it| Some(&it.brief.lines[it.lines.last()?.1]));
+        match last {
+            Some(line) if self.network.keys.is_empty() => vec![line.colour_key],
+            _ => self.network.keys.clone(),
+        }
+    }
+
     /// Returns the action of the key hint at a position. A hint for a range of keys, such as `1-9`,
     /// cannot be clicked.
     pub(crate) fn action_at(&self, at: Position) -> Option<Action> {

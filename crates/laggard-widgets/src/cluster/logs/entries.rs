@@ -5,12 +5,12 @@ use laggard_sim::{
     data::Version,
     protocol::{DiscardedBranch, LogEntryView, LogView},
 };
-use laggard_support::text::{clip, pluralize};
+use laggard_support::text::{clip, join};
 use laggard_term::theme::{ColourRole, Styles};
 use laggard_view::MaskedSnapshot;
 use unicode_width::UnicodeWidthStr;
 
-use super::log_strip::{Entry, EntryContent, EntryRow, KeyNames, LABEL, LogStrip, MAX_VALUE_WIDTH};
+use super::log_strip::{Entry, EntryContent, EntryRow, KeyNames, LogStrip, MAX_VALUE_WIDTH};
 use crate::cluster::labels::ValueLabels;
 
 /// The keys that have cards. Entries of other keys are grey.
@@ -54,32 +54,28 @@ impl EntryChips<'_> {
             return strip.row(width);
         };
         let mut row = strip.row(width - discarded.width() - 1);
-        if row.line.spans.is_empty() {
-            row.line
-                .push_span(self.styles.span(LABEL.trim_end(), ColourRole::Dim));
+        if !row.line.spans.is_empty() {
+            row.line.push_span(" ");
         }
-        row.line.push_span(" ");
         row.line
             .push_span(self.styles.span(discarded, ColourRole::Trouble));
         row
     }
 
-    /// Returns the forms of the words for a discarded branch, the longest first.
+    /// Returns the forms of the words for a discarded branch, the longest first. A sign alone would
+    /// seem to be about the last entry that has stayed.
     fn discarded_forms(self, branch: &DiscardedBranch) -> Vec<String> {
-        let (long, short) = match &branch.entries[..] {
-            [entry] if branch.count == 1 => {
-                let entry = self.entry(entry);
-                let label = |width| entry.label(width, KeyNames::Shown);
-                (label(MAX_VALUE_WIDTH), label(0))
-            }
-            _ => (pluralize(branch.count, "write"), branch.count.to_string()),
+        let labels = |width| {
+            let entries = branch.entries.iter().map(|entry| self.entry(entry));
+            join(entries.map(|it| it.label(width, KeyNames::Shown)), ", ")
         };
-        vec![
-            format!("× {long} discarded"),
-            format!("× {long}"),
-            format!("×{short}"),
-            "×".to_owned(),
-        ]
+        let mut forms = Vec::new();
+        if u64::try_from(branch.entries.len()) == Ok(branch.count) {
+            forms.push(format!("discarded: {}", labels(MAX_VALUE_WIDTH)));
+            forms.push(format!("discarded: {}", labels(0)));
+        }
+        forms.push(format!("{} discarded", branch.count));
+        forms
     }
 
     fn entry(self, entry: &LogEntryView) -> Entry {

@@ -117,14 +117,15 @@ impl<'a> Surface<'a> {
     }
 
     /// Draws an arrowhead at the end of a route.
-    pub(crate) fn draw_tip(&mut self, route: &Route, style: Style) {
+    /// A `sign` takes the place of the arrow.
+    pub(crate) fn draw_tip(&mut self, route: &Route, sign: Option<&str>, style: Style) {
         let [.., corner, end] = route.corners;
         let (at, arrow) = match route.track.last() {
             _ if corner != end => (end, "▲"),
             Some(last) => (*last, route.heading().arrow()),
             None => return,
         };
-        self.put_on_line(at, Span::styled(arrow, style));
+        self.put_on_line(at, Span::styled(sign.unwrap_or(arrow), style));
     }
 
     /// Draws the first of a chip's `forms` that finds room near its place on a route. The chip has

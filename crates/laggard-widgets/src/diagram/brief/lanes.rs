@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use laggard_term::theme::ColourRole;
 use laggard_view::diagram::{
-    Actor, Arrow, Fate,
+    Actor, Arrow, Content, Fate, Sign,
     brief::{Departure, Line, LineArrow},
 };
 use ratatui::{layout::Position, style::Style};
@@ -152,7 +152,7 @@ impl Scene<'_, Page<'_>> {
             ends_at_wall: wall.is_some(),
             is_bright: self.picture.emphasis.has_arrow(arrow),
             pen: self.pen(!own.is_reply && arrow.label.content.is_some()),
-            style: self.ink(arrow),
+            style: self.ink_of(arrow, shown_cargo(arrow, line)),
         };
         let is_free = wall.is_some() || matches!(canvas.at(tip_x, y), Use::Free | Use::Lifeline);
         (is_free && tip_x != tail_x).then_some(route)
@@ -173,7 +173,12 @@ impl Scene<'_, Page<'_>> {
                 Use::Solid,
             );
         }
-        let (symbol, style) = self.tip_of(route.arrow, route.ends_at_wall, route.goes_left());
+        let (symbol, style) = self.tip_of(
+            route.arrow,
+            route.style,
+            route.ends_at_wall,
+            route.goes_left(),
+        );
         canvas.put(route.tip.x, route.tip.y, symbol, style, Use::Solid);
     }
 
@@ -233,6 +238,22 @@ impl Scene<'_, Page<'_>> {
         lanes.push(run(route, Position::new(lane, top), canvas));
         true
     }
+}
+
+/// Returns the value whose colour an arrow has. If it brings several keys, that is the one whose chip
+/// stands at its tip.
+fn shown_cargo<'a>(arrow: &'a Arrow, line: &'a Line) -> Option<&'a Content> {
+    let named = arrow.label.content.as_ref()?;
+    if named.key == line.colour_key {
+        return Some(named);
+    }
+    let drawn = line.signs.iter().find_map(|(actor, sign)| match sign {
+        Sign::Value(content) if *actor == arrow.to && content.key == line.colour_key => {
+            Some(content)
+        }
+        _ => None,
+    });
+    drawn.or(Some(named))
 }
 
 /// Lets `route` go on in the lane of an earlier copy. Returns false if there is none.

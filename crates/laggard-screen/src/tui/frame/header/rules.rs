@@ -7,7 +7,7 @@ use laggard_preset::{
     settings::{
         Choice, Setting, SettingKind,
         cache::{BROADCAST, STRATEGY, TTL},
-        cluster::{CONFLICTS, REPLICAS, REPLICATION},
+        cluster::{CONFLICTS, FAILOVER, REPLICAS, REPLICATION},
         leaderless::{ANTI_ENTROPY, PROPAGATION},
         network::{LATENCY, LOSS},
         primary::{ACKS, READS_FROM},
@@ -24,7 +24,7 @@ use laggard_sim::{
     cache::{CachePolicy, FillRule, LoadSource, WriteRule},
     data::ValueKind,
     protocol::{
-        primary::policy::{PrimaryPolicy, ReadPreference},
+        primary::policy::{FailoverMode, PrimaryPolicy, ReadPreference},
         sql::policy::{SqlPolicy, SynchronousCommit},
     },
     scenario::DatabaseSystem,
@@ -46,8 +46,8 @@ use crate::tui::state::{ChangedSetting, LastFrame, Selection};
 const MAX_LISTED_ZONES: usize = 4;
 /// The number of recent commands that are searched for an operation that still waits.
 const SEARCHED_COMMANDS: usize = 64;
-/// The columns that are kept for the number of changed settings that do not fit.
-const COUNT_WIDTH: usize = " · 10 more".len();
+/// Stands for the changed settings that do not fit. A number would read as part of the last rule.
+const MORE: &str = "…";
 
 /// The statements about a cluster, in the order in which they are shown.
 pub(super) struct Rules {
@@ -189,7 +189,7 @@ impl Rules {
     }
 
     /// Draws the statements, and notes where each setting is stated. If changed settings do not fit,
-    /// returns the place of their number.
+    /// returns the place of their mark.
     pub(super) fn draw(
         &self,
         area: Rect,
@@ -201,16 +201,19 @@ impl Rules {
         let changes_in = |rules: &[&Rule]| rules.iter().filter(|rule| rule.rank == Changed).count();
         let (mut shown, mut hidden) = fit(&self.list, width);
         if changes_in(&hidden) > 0 {
-            (shown, hidden) = fit(&self.list, width.saturating_sub(COUNT_WIDTH));
+            (shown, hidden) = fit(
+                &self.list,
+                width.saturating_sub(SEPARATOR.width() + MORE.width()),
+            );
         }
         let hidden = changes_in(&hidden);
-        let count = Rule {
-            text: format!("{hidden} more"),
+        let more = Rule {
+            text: MORE.to_owned(),
             setting: None,
             rank: Changed,
         };
         if hidden > 0 {
-            shown.push(&count);
+            shown.push(&more);
         }
 
         let mut line = Line::default();
@@ -247,6 +250,10 @@ impl Rules {
         };
         // The latency has its own place in the header.
         if *setting == LATENCY {
+            return;
+        }
+        // The rule of an elected primary names the protocol too.
+        if *setting == REPLICATION && has_plain_elections(snapshot) {
             return;
         }
         // The usual rule leaves out the period.
@@ -456,17 +463,22 @@ impl Rules {
             return;
         }
 
+        if has_plain_elections(snapshot) {
+            self.add(Essential, &FAILOVER, "elected primary");
+        }
         let settings = &snapshot.view.settings;
         let by_level = settings
             .block_for(write.level, snapshot.view.zone_of(selection.replica))
             .count;
-        let count = settings
-            .protocol
-            .write_quorum(selection.replica)
-            .unwrap_or(by_level);
-        let awaited = match count {
+        let of_region = settings.protocol.write_quorum(selection.replica);
+        let awaited = match of_region.unwrap_or(by_level) {
             0 | 1 => "the primary only".to_owned(),
-            count => format!("the primary + {}", count - 1),
+            _ if of_region.is_some() => "a majority".to_owned(),
+            count => {
+                let owners = snapshot.run().simulation().owners(snapshot.focus.key);
+                let holders = owners.filter(|node| !settings.arbiters().contains(node));
+                format!("{count} of {}", holders.count())
+            }
         };
         self.add_wait(&ACKS, &write.subject, &awaited);
         if cache_chooses_replica(settings) {
@@ -592,6 +604,15 @@ fn requested_level(kind: OperationKind, snapshot: &Snapshot) -> Option<Consisten
         }
     }
     None
+}
+
+/// Returns true if the members elect their primary, and no name of a database says so.
+fn has_plain_elections(snapshot: &Snapshot) -> bool {
+    let policy = snapshot.view.settings.primary();
+    snapshot.scenario.system.is_none()
+        && policy.is_some_and(|it| {
+            it.regions.is_none() && matches!(it.failover, FailoverMode::Members { .. })
+        })
 }
 
 /// Returns true if the cache, and not the routing of reads, decides which replica is asked.

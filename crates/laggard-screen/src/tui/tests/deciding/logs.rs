@@ -158,19 +158,19 @@ fn a_discarded_entry_stays_in_the_row_until_a_later_write() {
     assert_rows(
         &buffer,
         &[
-            "log  visits   ben  × ann   log  visits   ben          log  visits   ben",
+            "log  ben  discarded: ann   log  visits   ben          log  visits   ben",
             "Sentinel: redis2 up        Sentinel: redis2 up        Sentinel: redis2 up",
         ],
     );
 
     let waited = [&steps[..], &["pause: 1m"]].concat();
-    assert!(text(&picture(&Moment::after(REDIS, &waited))).contains("× ann"));
+    assert!(text(&picture(&Moment::after(REDIS, &waited))).contains("discarded: ann"));
     let written = [
         &waited[..],
         &["write: {by: ben, key: visits, value: 2}", "pause: 1s"],
     ]
     .concat();
-    assert!(!text(&picture(&Moment::after(REDIS, &written))).contains("× ann"));
+    assert!(!text(&picture(&Moment::after(REDIS, &written))).contains("discarded"));
 }
 
 #[test]
@@ -196,7 +196,7 @@ fn a_rewind_discards_what_only_the_old_primary_had() {
     );
     assert_rows(
         &picture(&Moment::after(&preset, &steps)),
-        &["log × Rome discarded"],
+        &["discarded: Rome"],
     );
 }
 
@@ -227,8 +227,8 @@ fn the_newest_entry_is_visible_under_every_card_and_no_size_panics() {
                 let entries = picture.lines().next().unwrap_or_default();
                 assert_eq!(entries.matches("ben").count(), 3, "{picture}");
             }
-            if width >= 11 && height > 0 {
-                assert!(picture.contains('×'), "{picture}");
+            if width >= 21 && height > 0 {
+                assert!(picture.contains("discarded"), "{picture}");
             }
         }
     }
