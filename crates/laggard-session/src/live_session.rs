@@ -19,6 +19,7 @@ mod clock;
 mod completion;
 mod diagnoses;
 mod external_calls;
+mod first_write;
 mod halt;
 mod lesson;
 mod program;
@@ -174,7 +175,13 @@ impl LiveSession {
             self.timeline.next_at()
         };
         let other_run = self.comparison.as_ref().and_then(ComparisonRun::wakes_at);
-        let candidates = [event, other_run, awaited, self.next_partition_timeout()];
+        let candidates = [
+            event,
+            other_run,
+            awaited,
+            self.next_partition_timeout(),
+            self.planned_stop(),
+        ];
         candidates.into_iter().flatten().min()
     }
 
@@ -197,7 +204,8 @@ impl LiveSession {
     /// is much cheaper than [`Self::next_visible_at`].
     pub(crate) fn next_at(&self) -> Option<SimTime> {
         if self.is_running() {
-            self.timeline.next_at()
+            let candidates = [self.timeline.next_at(), self.planned_stop()];
+            candidates.into_iter().flatten().min()
         } else {
             None
         }

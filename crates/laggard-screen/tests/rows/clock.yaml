@@ -18,6 +18,35 @@
   steps:
     - {matches: ['\A *Favorite +color +key: +color +laggard.* +ready$']}
 
+- rule: the first write travels, and the clock waits just before it lands
+  preset: favorite-color
+  steps:
+    - {keys: w (1 s), shows: [running, 'Press 2, then r'], lacks: [PAUSED, The clock waits]}
+    - {keys: (3 s), shows: [PAUSED before lima · 8 s 1.8 s, The clock waits 8 s, reaches lima in 200 ms]}
+    - {keys: (resize 60x18), shows: [Favorite color, PAUSED before lima]}
+    - {keys: (resize 40x28), shows: [PAUSED for], lacks: [PAUSED before]}
+    - {keys: (resize 80x24) 2 r, shows: [STALE, AUTO-PAUSED]}
+
+- rule: the first write waits at the same time at any speed, and after the user's own pause
+  preset: favorite-color
+  steps:
+    - {keys: ': "faster" Enter w (3 s)', matches: ['\A.*PAUSED before lima.* 1\.8 s$']}
+    - {anew: true, keys: w (1 s) Space (20 s) Space (3 s), matches: ['\A.*PAUSED before lima.* 1\.8 s$']}
+
+- rule: a fresh read during the flight of the first write leaves its pause in place
+  preset: favorite-color
+  steps:
+    - {keys: w (1 s) r (3 s), shows: [PAUSED before lima]}
+
+- rule: a stale read, a fault, a second write or a step back takes the place of the first write's pause
+  preset: favorite-color
+  steps:
+    - {keys: w (1 s) 2 r, shows: [STALE, AUTO-PAUSED]}
+    - {keys: Space (4 s), lacks: [PAUSED]}
+    - {anew: true, keys: w (1 s) 3 c (4 s), lacks: [PAUSED]}
+    - {anew: true, keys: w (1 s) w (4 s), lacks: [PAUSED]}
+    - {anew: true, keys: 'w (1 s) , Space (4 s)', lacks: [PAUSED]}
+
 - rule: a read of an index is stale however long the user talks
   preset: dynamodb-index
   steps:
@@ -64,9 +93,9 @@
     - {keys: w, matches: ['\A.* running ']}
     - {anew: true, keys: n n (2 s) n (2 s) N, matches: [\A.*PAUSED]}
     - {keys: p, matches: ['\A.* running ']}
-    - {anew: true, keys: 'w Space (1 s) : "to-latest" Enter', matches: [\A.*PAUSED]}
+    - {anew: true, keys: 'w (1 s) : "to-latest" Enter', matches: [\A.*PAUSED]}
     - {keys: w, matches: ['\A.* running ']}
-    - {anew: true, keys: 'w Space (1 s) : "to-latest" Enter', matches: [\A.*PAUSED]}
+    - {anew: true, keys: 'w (1 s) : "to-latest" Enter', matches: [\A.*PAUSED]}
     - {keys: p, matches: ['\A.* running ']}
 
 - rule: every kind of fault and its end starts the clock again

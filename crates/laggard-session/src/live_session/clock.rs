@@ -2,8 +2,8 @@
 //!
 //! 1. The user pauses and resumes the clock, and no command ends such a pause.
 //! 2. Any other pause is automatic, and ends with the next typed write or fault.
-//! 3. The OK of the first write begins an automatic pause with a countdown, if a copy still lacks
-//!    that write. A fault or another write before the OK prevents this.
+//! 3. An automatic pause with a countdown begins just before the first write reaches the first copy
+//!    that its OK did not wait for. A fault, another write, a stale read or a jump prevents this.
 //!
 //! A running clock remembers nothing about earlier pauses.
 
@@ -11,13 +11,15 @@ use std::time::Duration;
 
 use laggard_run::{CommandSource, LoggedCommand};
 use laggard_sim::{
-    CommandError, KeyId, SimDuration, SimTime,
+    CommandError, SimDuration, SimTime,
     action::{Command, OperationKind},
-    data::KeyState,
 };
-use laggard_view::{ClockState, PauseKind};
+use laggard_view::{ClockState, PauseKind, diagram::Actor};
 
-use super::state::{AutoPause, LiveSession};
+use super::{
+    first_write::Landing,
+    state::{AutoPause, FirstWrite, LiveSession},
+};
 
 /// The wall time by which [`LiveSession::count_down`] shortens a countdown.
 pub(crate) const COUNTDOWN_STEP: Duration = Duration::from_secs(1);
@@ -47,7 +49,7 @@ impl LiveSession {
         self.pause == Some(PauseKind::Chosen)
     }
 
-    /// Returns true if the OK of a typed write may begin the countdown. A lesson chooses its own
+    /// Returns true if a typed write may lead to the countdown. A lesson chooses its own
     /// pauses, and the author of a program wants to see it run. After a fault, the user expects the
     /// write to meet that fault, and might end the fault before any time has passed.
     pub(super) fn is_ready(&self) -> bool {
@@ -63,52 +65,77 @@ impl LiveSession {
         log.filter(|logged| is_write(&logged.command) || is_fault(&logged.command))
     }
 
-    /// Begins the countdown and returns true, if the first write has just been acknowledged and a
-    /// read could still miss it. A read that began before the OK would not count as stale.
-    pub(super) fn pause_at_first_ok(&mut self) -> bool {
-        let Some(op) = self.stops.first_write else {
+    /// Returns the time at which the countdown will begin. The clock must not run past it.
+    pub(super) fn planned_stop(&self) -> Option<SimTime> {
+        let (landing, _) = self.stops.first_write?.landing?;
+        Some(landing.stop)
+    }
+
+    /// Begins the countdown and returns true, if the first write is about to land.
+    pub(super) fn pause_before_first_landing(&mut self) -> bool {
+        self.stops.first_write = self.stops.first_write.and_then(|write| self.follow(write));
+        let Some((landing, _)) = self.stops.first_write.and_then(|write| write.landing) else {
             return false;
         };
-        let write = self.timeline.history().operation(op);
-        if write.is_some_and(|write| write.answer.is_none()) {
+        let now = self.timeline.position().time;
+        if now < landing.stop {
             return false;
         }
-        let pauses = write.is_some_and(|write| {
-            write.has_succeeded()
-                && self.has_stale_copy(write.key)
-        }) && self.writes_and_faults().map(|logged| logged.op).eq([op])
+        self.stops.first_write = None;
+        let pauses = now < landing.time
             // The user has asked for another pause, or for a run up to some event.
             && self.is_running()
-            && self.run_deadline().is_none();
-        self.stops.first_write = None;
+            && self.run_deadline().is_none()
+            && !self.awaits_answer();
         if pauses {
-            self.start_countdown();
+            self.start_countdown(landing.holder);
         }
         pauses
     }
 
-    /// Returns true if a replica, an index or a cache would show its readers a stale value of `key`.
-    fn has_stale_copy(&self, key: KeyId) -> bool {
-        let simulation = self.timeline.simulation();
-        let ledger = self.timeline.ledger();
-        let is_stale = |held: &KeyState| ledger.staleness(key, held, simulation).is_some();
-        let shows_stale_value = |node| match simulation.committed_state(node, key) {
-            Some(committed) => is_stale(&committed),
-            None => is_stale(simulation.held(node, key)),
-        };
-        let mut entries = simulation.cache_entries();
-        simulation.owners(key).any(shows_stale_value)
-            || entries.any(|(_, cached, entry)| cached == key && is_stale(&entry.value))
+    /// Brings the landing of `write` up to date. Returns `None` if the clock will not wait for it.
+    fn follow(&self, write: FirstWrite) -> Option<FirstWrite> {
+        // Any command may change the landing: a read may repair a copy, or fill a cache.
+        let commands = self.timeline.log().len();
+        if write.landing.is_some_and(|(_, known)| known == commands) {
+            return Some(write);
+        }
+        let operation = self.timeline.history().operation(write.op)?;
+        // A read that began before the OK would not count as stale.
+        if operation.answer.is_none() {
+            return Some(write);
+        }
+        let is_alone = self
+            .writes_and_faults()
+            .map(|logged| logged.op)
+            .eq([write.op]);
+        if !is_alone || !operation.has_succeeded() {
+            return None;
+        }
+        let landing = Landing::find(&self.timeline, operation.key, write.submitted)?;
+        Some(FirstWrite {
+            landing: Some((landing, commands)),
+            ..write
+        })
     }
 
-    fn start_countdown(&mut self) {
+    /// Returns true if a command's operation is open. A pause would only delay what the user is
+    /// waiting for.
+    fn awaits_answer(&self) -> bool {
+        let log = self.timeline.log().iter();
+        log.filter(|logged| matches!(logged.command, Command::Submit(_)))
+            .filter_map(|logged| self.timeline.history().operation(logged.op))
+            .any(|operation| operation.answer.is_none())
+    }
+
+    fn start_countdown(&mut self, before: Actor) {
         let left = FIRST_WRITE_PAUSE;
-        self.set_pause(Some(PauseKind::Countdown { left }));
+        self.set_pause(Some(PauseKind::Countdown { left, before }));
     }
 
     pub(super) fn restart_countdown(&mut self) {
-        if self.is_counting_down() {
-            self.start_countdown();
+        if let Some(PauseKind::Countdown { before, .. }) = self.pause {
+            self.start_countdown(before);
         }
     }
 
@@ -119,7 +146,7 @@ impl LiveSession {
 
     /// Takes one second off the countdown, and starts the clock if that was the last one.
     pub(crate) fn count_down(&mut self) {
-        if let Some(PauseKind::Countdown { left }) = &mut self.pause {
+        if let Some(PauseKind::Countdown { left, .. }) = &mut self.pause {
             *left = left.saturating_sub(COUNTDOWN_STEP);
             if left.is_zero() {
                 self.play();
@@ -163,7 +190,11 @@ impl LiveSession {
         self.apply_action(commands.to_vec(), cause)?;
         self.finish_message_faults(commands);
         if is_first_write {
-            let write = self.writes_and_faults().next().map(|logged| logged.op);
+            let write = self.writes_and_faults().next().map(|logged| FirstWrite {
+                op: logged.op,
+                submitted: logged.position.time,
+                landing: None,
+            });
             self.stops.first_write = write;
         }
         self.resume_after(commands);

@@ -18,7 +18,7 @@ use laggard_view::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::diagnoses::ActiveDiagnoses;
+use super::{diagnoses::ActiveDiagnoses, first_write::Landing};
 use crate::{
     class::copy::ClassCopy, journal::saved_run::SavedRun, live_session::request::SessionRequest,
 };
@@ -26,7 +26,7 @@ use crate::{
 /// The operations that pause the clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AutoPause {
-    /// Like `Reads`, but the OK of the first write also pauses the clock for some seconds, so that
+    /// Like `Reads`, but the first write also pauses the clock for some seconds, so that
     /// there is time to make a stale read.
     FirstWriteAndReads,
     /// Each read that shows an anomaly.
@@ -273,8 +273,16 @@ pub(super) struct AutomaticStops {
     pub(super) auto_pause: AutoPause,
     /// The read that had ended last at the last check.
     pub(super) seen_read: Option<OperationId>,
-    /// The user's first write, while it waits for its answer.
-    pub(super) first_write: Option<OperationId>,
+    pub(super) first_write: Option<FirstWrite>,
+}
+
+/// The user's first write, while the clock may still wait for it.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct FirstWrite {
+    pub(super) op: OperationId,
+    pub(super) submitted: SimTime,
+    /// From its OK on: its landing, and the length of the log for which that was found.
+    pub(super) landing: Option<(Landing, usize)>,
 }
 
 /// The runs before and after the present one.

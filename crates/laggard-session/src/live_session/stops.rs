@@ -45,8 +45,8 @@ impl LiveSession {
         true
     }
 
-    /// Stops the clock and returns true at a reached goal, a breakpoint, the first OK, or a read
-    /// that shows an anomaly. A fast-forward ignores all but the goal.
+    /// Stops the clock and returns true at a reached goal, a breakpoint, the first landing, or a
+    /// read that shows an anomaly. A fast-forward ignores all but the goal.
     pub(super) fn apply_automatic_stops(&mut self) -> bool {
         if self
             .goal_attempt
@@ -57,7 +57,7 @@ impl LiveSession {
             self.stop();
             return true;
         }
-        let has_paused = self.pause_at_first_ok();
+        let has_paused = self.pause_before_first_landing();
         if self.fast_forward_to.is_some() {
             self.take_new_read();
             return false;
@@ -73,6 +73,8 @@ impl LiveSession {
             .take_new_read()
             .is_some_and(|read| self.pauses_for(read));
         if stops {
+            // The user has had what the pause before the first landing is for.
+            self.stops.first_write = None;
             self.stop();
         }
         stops

@@ -302,8 +302,17 @@ impl LiveSession {
 
     /// Performs the next step if it is due. Otherwise lets time pass until `due`, but not beyond
     /// the awaited moment. The network actor may wake late, and that must not lengthen a script's
-    /// durations.
+    /// durations or move a pause.
     fn step(&mut self, due: SimTime) -> Result<bool, Halt> {
+        if let Some(stop) = self.planned_stop().filter(|stop| *stop < due) {
+            self.advance_until(stop)?;
+            // The caller looks for a reason to stop before it asks for the rest.
+            return Ok(true);
+        }
+        self.advance_until(due)
+    }
+
+    fn advance_until(&mut self, due: SimTime) -> Result<bool, Halt> {
         match &self.run_until {
             Some(RunUntil {
                 target, by_script, ..

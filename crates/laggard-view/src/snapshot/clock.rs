@@ -5,7 +5,7 @@ use std::time::Duration;
 use laggard_run::{check::AnomalyKind, script::RunTarget};
 use laggard_sim::SimTime;
 
-use crate::speed::Speed;
+use crate::{diagram::Actor, speed::Speed};
 
 /// Whether virtual time passes, how fast, and what will stop it.
 #[derive(Debug, Clone)]
@@ -14,7 +14,7 @@ pub struct ClockView {
     pub state: ClockState,
     /// See [`Self::pause`].
     pub pause_kind: PauseKind,
-    /// True if the OK of a typed write may begin a [countdown](PauseKind::Countdown).
+    /// True if a typed write may lead to a [countdown](PauseKind::Countdown).
     pub is_ready: bool,
     /// True if the clock runs, but nothing visible will happen before the next command. No further
     /// snapshot is published until then, although time passes.
@@ -54,6 +54,8 @@ pub enum PauseKind {
     Countdown {
         /// The wall time that is left, in whole seconds.
         left: Duration,
+        /// The replica or the cache that the first write is about to reach.
+        before: Actor,
     },
 }
 

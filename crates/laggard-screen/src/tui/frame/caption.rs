@@ -494,7 +494,7 @@ fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
         return Some(text);
     }
     let advice = coach::advice(ui, snapshot);
-    let Some(PauseKind::Countdown { left }) = snapshot.clock.pause() else {
+    let Some(PauseKind::Countdown { left, .. }) = snapshot.clock.pause() else {
         return advice;
     };
     let advice =

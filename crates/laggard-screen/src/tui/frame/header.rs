@@ -10,12 +10,12 @@ mod rules;
 
 use std::ops::RangeInclusive;
 
-use laggard_explain::sentences::short_duration;
+use laggard_explain::sentences::{short_duration, short_name};
 use laggard_preset::settings::network::LATENCY;
 use laggard_sim::{KeyId, SimDuration};
 use laggard_support::{text::clip, text_layout::cells};
 use laggard_term::theme::{ColourRole, Styles};
-use laggard_view::{PauseKind, PlayheadCount, Snapshot, Speed};
+use laggard_view::{PauseKind, PlayheadCount, Snapshot, Speed, diagram::Actor};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -48,6 +48,9 @@ const MIN_KEY_WIDTH: usize = 5;
 const MIN_WIDTH_BESIDE_TABS: usize = 18;
 /// The minimum width at which the server's address is shown next to the clock.
 const MIN_WIDTH_FOR_ADDRESS: u16 = 70;
+/// The minimum widths at which the countdown names the replica that the first write will reach.
+const MIN_WIDTH_FOR_AWAITED_NAME: u16 = 58;
+const MIN_WIDTH_FOR_AWAITED_NAME_AND_TABS: u16 = 90;
 /// A row of this width always has the latency. A narrower one prefers the essential rules.
 const MIN_WIDTH_FOR_LATENCY: u16 = 78;
 /// In a narrower row, the number of a homework's question replaces the tabs and the clock.
@@ -209,7 +212,7 @@ impl<'a> Header<'a> {
         if self.ui.options.remote == Toggle::On {
             line += self.span("REMOTE  ", ColourRole::Accent);
         }
-        line.extend(self.clock_state());
+        line.extend(self.clock_state(width));
         // An idle screen is not drawn again, so a time on it would fall behind.
         if self.snapshot.clock.is_idle {
             return line;
@@ -226,10 +229,16 @@ impl<'a> Header<'a> {
     }
 
     /// Returns the state and the speed of the clock. A pause gets a badge.
-    fn clock_state(&self) -> Vec<Span<'static>> {
+    fn clock_state(&self, width: u16) -> Vec<Span<'static>> {
         let snapshot = self.snapshot;
         let mut state = match snapshot.clock.pause() {
-            Some(PauseKind::Countdown { left }) => format!("PAUSED for {} s", left.as_secs()),
+            Some(PauseKind::Countdown { left, before }) => {
+                let seconds = left.as_secs();
+                match self.awaited_name(before, width) {
+                    Some(name) => format!("PAUSED before {name} · {seconds} s"),
+                    None => format!("PAUSED for {seconds} s"),
+                }
+            }
             Some(PauseKind::Automatic) => "AUTO-PAUSED".to_owned(),
             Some(PauseKind::Chosen) => "PAUSED".to_owned(),
             None if snapshot.clock.is_ready && snapshot.clock.is_idle => "ready".to_owned(),
@@ -250,6 +259,21 @@ impl<'a> Header<'a> {
         }
         spans.push(self.span(format!(" {state} "), ColourRole::Selected));
         spans
+    }
+
+    /// Returns the name of the replica or cache before which the clock waits, if a row of `width`
+    /// has room for it beside the title and the tabs.
+    fn awaited_name(&self, holder: Actor, width: u16) -> Option<String> {
+        let min_width = match self.tabs(width) {
+            Some(_) => MIN_WIDTH_FOR_AWAITED_NAME_AND_TABS,
+            None => MIN_WIDTH_FOR_AWAITED_NAME,
+        };
+        let name = match holder {
+            Actor::Replica(node) => self.snapshot.view.replica_name(node),
+            Actor::Cache(cache) => self.snapshot.cache_name(cache).unwrap_or("cache"),
+            Actor::Client(_) | Actor::Process(_) => return None,
+        };
+        (width >= min_width).then(|| short_name(name))
     }
 
     /// Returns the address at which the cluster is served, if a row of `width` has room for it.

@@ -13,7 +13,7 @@ use laggard_sim::{
 };
 use laggard_term::platform::events::KeyCode;
 use laggard_testkit::{proptest_config, runs, scenario};
-use laggard_view::{PauseKind, Snapshot, Speed};
+use laggard_view::{PauseKind, Snapshot, Speed, diagram::Actor};
 use proptest::prelude::*;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 
@@ -59,9 +59,9 @@ fn write_times(snapshot: &Snapshot) -> Vec<SimTime> {
 
 #[test]
 fn the_first_write_is_held_with_a_countdown_and_arrives_within_fifteen_seconds() {
-    let mut driver = played("r|w");
+    let mut driver = played("r|w||");
     for left in (1..=10).rev() {
-        let expected = format!("Favorite color key: color PAUSED for {left} s 1.0 s");
+        let expected = format!("Favorite color key: color PAUSED before lima · {left} s 2.8 s");
         assert_eq!(header(&driver), expected);
         if left == 10 {
             driver.assert_shows(&["The clock waits 10 s. Press 2, then r to read at lima"]);
@@ -69,7 +69,7 @@ fn the_first_write_is_held_with_a_countdown_and_arrives_within_fifteen_seconds()
         driver.keys("|");
     }
     assert!(driver.snapshot().clock.is_running());
-    driver.keys("|||");
+    driver.keys("||");
     assert_eq!(driver.values(), ["green"; 3]);
 }
 
@@ -78,7 +78,7 @@ fn a_look_starts_the_countdown_anew_and_a_panel_ends_it() {
     for keys in ["r", "2", "i", "⇥", "?", ":l", "K"] {
         assert_eq!(
             header(&played(&format!("|w||||||{keys}|"))),
-            "Favorite color key: color PAUSED for 9 s 1.0 s",
+            "Favorite color key: color PAUSED before lima · 9 s 2.8 s",
             "{keys}"
         );
     }
@@ -88,7 +88,7 @@ fn a_look_starts_the_countdown_anew_and_a_panel_ends_it() {
         driver.wait(60_000);
         assert_eq!(
             header(&driver),
-            "Favorite color key: color AUTO-PAUSED 1.0 s",
+            "Favorite color key: color AUTO-PAUSED 2.8 s",
             "{keys}"
         );
     }
@@ -243,7 +243,7 @@ impl Badge {
 
     fn in_header(header: &str) -> Self {
         let words = [
-            ("PAUSED for", Self::Countdown),
+            ("PAUSED before", Self::Countdown),
             ("AUTO-PAUSED", Self::AutoPaused),
             ("PAUSED", Self::Paused),
         ];
@@ -252,8 +252,8 @@ impl Badge {
     }
 }
 
-/// Predicts the clock after `Space`, a write or a fault from the header alone. The pause at the first
-/// OK has a law of its own in the walk.
+/// Predicts the clock after `Space`, a write or a fault from the header alone. The pause of the first
+/// write has a law of its own in the walk.
 fn predict(header: &str, gesture: &str) -> Badge {
     match (Badge::in_header(header), gesture) {
         (Badge::Running, " ") => Badge::Paused,
@@ -362,9 +362,15 @@ proptest! {
         resumes: bool,
     ) {
         let mut driver = played(&format!("{}1w", preamble.concat()));
+        for _ in 0..1_000 {
+            if driver.snapshot().clock.is_running() {
+                driver.wait(500);
+            }
+        }
         driver.wait(seconds * 1_000);
-        let left = Duration::from_secs(10 - seconds);
-        prop_assert_eq!(driver.snapshot().clock.pause(), Some(PauseKind::Countdown { left }));
+        let (left, before) = (Duration::from_secs(10 - seconds), Actor::Replica(NodeId(1)));
+        let countdown = PauseKind::Countdown { left, before };
+        prop_assert_eq!(driver.snapshot().clock.pause(), Some(countdown));
 
         driver.keys(if resumes { " " } else { "2r" });
         let snapshot = driver.snapshot();
@@ -397,7 +403,7 @@ proptest! {
 }
 
 #[test]
-fn only_the_ok_of_a_write_that_is_alone_and_not_everywhere_pauses_the_clock() {
+fn only_a_write_that_is_alone_and_not_everywhere_pauses_the_clock() {
     let slow_tokyo = "1l3++⎋K▼▼►⎋";
     for (before, keys, pauses) in [
         (slow_tokyo, "w", true),
@@ -409,9 +415,11 @@ fn only_the_ok_of_a_write_that_is_alone_and_not_everywhere_pauses_the_clock() {
     ] {
         let mut driver = played(&format!("{before}{keys}"));
         assert!(driver.snapshot().clock.is_running(), "{keys}");
-        driver.wait(7_000);
-        let badge = Badge::of(&driver.snapshot());
-        assert_eq!(badge == Badge::Countdown, pauses, "{before} {keys}");
+        let has_paused = (0..6).any(|_| {
+            driver.wait(5_000);
+            Badge::of(&driver.snapshot()) == Badge::Countdown
+        });
+        assert_eq!(has_paused, pauses, "{before} {keys}");
     }
 }
 

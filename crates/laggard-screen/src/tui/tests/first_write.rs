@@ -1,13 +1,17 @@
-//! Every preset can be played by hand: the clock waits at the OK of the first write.
+//! Every preset can be played by hand: the clock waits just before the first write lands.
 
 use laggard_run::{
-    CommandSource,
+    CommandSource, Timeline,
     check::run_history::{FaultKind, RunOperation},
 };
-use laggard_sim::{OperationOutcome, action::Command, data::KeyState};
+use laggard_sim::{
+    KeyId, OperationOutcome, SimDuration, SimTime,
+    action::Command,
+    data::{KeyState, Version},
+};
 use laggard_term::platform::events::KeyCode;
 use laggard_testkit::{built_in, sample};
-use laggard_view::{PauseKind, Snapshot};
+use laggard_view::{PauseKind, Snapshot, diagram::Actor};
 
 use super::walk::{Input, Law, LawResult, Moment, Start, assert_laws_hold, require};
 use crate::{
@@ -15,12 +19,13 @@ use crate::{
     tui::{keys::KeyChord, state::ListChoice, tests::driver::Driver},
 };
 
-const PAUSE_LAW: &str = "the clock pauses at the first OK exactly if a copy lacks the write";
+const PAUSE_LAW: &str =
+    "the clock pauses just before the first copy lands that the OK did not wait for";
 
 pub(super) const LAWS: &[Law] = &[Law::when(
     PAUSE_LAW,
-    Moment::has_passed_first_ok,
-    Moment::pauses_if_a_copy_lacks_the_write,
+    Moment::follows_first_write,
+    Moment::pauses_just_before_the_landing,
 )];
 
 /// Returns the only write of the run, if the user has typed it and it was acknowledged.
@@ -37,10 +42,10 @@ fn only_write(snapshot: &Snapshot) -> Option<&RunOperation> {
 }
 
 impl Moment {
-    /// Returns true if the gesture has taken an undisturbed run to the OK of its first write, or past
-    /// it by less than the countdown.
-    fn has_passed_first_ok(&self) -> bool {
-        let [before, after] = [&self.before().newest, &self.newest];
+    /// Returns true if an undisturbed run has passed the OK of its first write, and the user has
+    /// only waited since then, at most until the countdown.
+    fn follows_first_write(&self) -> bool {
+        let after = &self.newest;
         let is_undisturbed = after.run().log().iter().all(|logged| {
             matches!(
                 logged.command,
@@ -53,51 +58,85 @@ impl Moment {
             )
         });
         let mut faults = after.operations.faults.iter();
-        let clock = &before.clock;
+        let mut since_ok = self
+            .history()
+            .take_while(|it| only_write(&it.newest).is_some());
         self.continues_the_run()
             && self.history().any(|moment| moment.newest.clock.is_ready)
             && self.history().all(Self::continues_the_run)
             // Whoever travels in time has taken over the clock.
             && self.history().all(|it| !it.gesture.contains(&Input::Key(KeyChord::Key(KeyCode::End))))
-            && only_write(before).is_none()
             // A copy may hold any of several attempts, and its readers see the same value.
             && only_write(after).is_some_and(|write| write.all_accepted().len() <= 1)
             && is_undisturbed
             && faults.all(|fault| matches!(fault.kind, FaultKind::Turned(_)))
-            && clock.run_until.is_none()
-            && clock.pause() != Some(PauseKind::Chosen)
+            && since_ok.all(Self::leaves_the_clock_alone)
+    }
+
+    fn leaves_the_clock_alone(&self) -> bool {
+        let clock = &self.before().newest.clock;
+        clock.run_until.is_none()
+            && matches!(clock.pause(), None | Some(PauseKind::Automatic))
             && self.only_writes_or_waits_briefly()
     }
 
-    /// Looks at the copies as they were at the OK, in a run that is rewound to that step.
-    fn pauses_if_a_copy_lacks_the_write(&self) -> LawResult {
+    /// Rewinds a copy of the run to the OK, and plays it until a copy gets the write.
+    fn pauses_just_before_the_landing(&self) -> LawResult {
         let write = only_write(&self.newest).ok_or("no write")?;
         let version = &write.accepted.as_ref().ok_or("no version")?.version;
         let ok = write.returned.ok_or("no OK")?.position;
+        let now = self.newest.run().position().time;
         let mut run = self.newest.run().copy(None);
         run.seek(ok);
-        let simulation = run.simulation();
-        let rule = simulation.settings().conflict_resolution(write.key);
-        let lacks = |held: &KeyState| !held.reflects(version, rule);
-        let mut caches = simulation.scenario().cache_ids();
-        let is_lacking = simulation.owners(write.key).any(|node| {
-            let committed = simulation.committed_state(node, write.key);
-            lacks(
-                committed
-                    .as_ref()
-                    .unwrap_or(simulation.held(node, write.key)),
-            )
-        }) || caches
-            .any(|cache| simulation.cached(cache, write.key).is_some_and(lacks));
+        let landing = first_landing(&mut run, write.key, version);
 
-        let has_paused = matches!(self.newest.clock.pause(), Some(PauseKind::Countdown { .. }));
-        require(has_paused == is_lacking, || {
-            format!("a copy lacks the write: {is_lacking}; the clock has paused: {has_paused}")
+        let Some(PauseKind::Countdown { before, .. }) = self.newest.clock.pause() else {
+            let has_landed = landing.is_some_and(|(_, time)| time <= now);
+            return require(!has_landed, || format!("no pause before {landing:?}"));
+        };
+        let (holder, time) = landing.ok_or("the clock waits, and no copy will land")?;
+        require(before == holder && now < time, || {
+            format!("the clock waits before {before:?}, and {holder:?} is first, at {time:?}")
         })?;
-        require(!has_paused || self.newest.run().position() == ok, || {
-            format!("the pause did not begin at the OK, {ok:?}")
+        let cache = run.simulation().settings().cache.as_ref();
+        let read = cache.map_or_default(|cache| cache.latency.tail_latency().scaled(200));
+        let submitted = write.accepted.as_ref().map_or(ok, |it| it.position).time;
+        let near = time.since(submitted).scaled(20) + read + SimDuration::millis(5);
+        require(time.since(now) <= near, || {
+            format!("the clock waits at {now:?}, long before the landing at {time:?}")
         })
     }
+}
+
+/// Plays `run` until a copy that lacks `version` no longer does. Returns its holder and the time.
+fn first_landing(run: &mut Timeline, key: KeyId, version: &Version) -> Option<(Actor, SimTime)> {
+    run.finish_instant();
+    let lacking = holders_without(run, key, version);
+    for _ in 0..4_000 {
+        if lacking.is_empty() || !run.step_within(SimTime::MAX).ok()? {
+            break;
+        }
+        run.finish_instant();
+        let left = holders_without(run, key, version);
+        if let Some(holder) = lacking.iter().find(|holder| !left.contains(holder)) {
+            return Some((*holder, run.position().time));
+        }
+    }
+    None
+}
+
+fn holders_without(run: &Timeline, key: KeyId, version: &Version) -> Vec<Actor> {
+    let simulation = run.simulation();
+    let rule = simulation.settings().conflict_resolution(key);
+    let lacks = |held: &KeyState| !held.reflects(version, rule);
+    let replicas = simulation.owners(key).filter(|&node| {
+        let committed = simulation.committed_state(node, key);
+        lacks(committed.as_ref().unwrap_or(simulation.held(node, key)))
+    });
+    let caches = simulation.scenario().cache_ids();
+    let caches = caches.filter(|&cache| simulation.cached(cache, key).is_some_and(lacks));
+    let replicas = replicas.map(Actor::Replica);
+    replicas.chain(caches.map(Actor::Cache)).collect()
 }
 
 /// Fills the caches, and writes at the first replica that takes a write.

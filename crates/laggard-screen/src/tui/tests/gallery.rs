@@ -185,13 +185,13 @@ const FILMS: [Film; 2] = [
         setup: "",
         keys: &[
             ("", 8),
-            ("w", 12),
+            ("w", 24),
             ("2", 6),
             ("r", 20),
             ("e", 45),
             ("g", 50),
         ],
-        still: 4,
+        still: 5,
     },
     Film {
         name: "two-waves",

@@ -204,8 +204,8 @@ fn an_arrow_changes_the_conflict_rule_at_once_and_undo_returns() {
 
 #[test]
 fn the_first_write_in_a_large_grid_spreads_gradually() {
-    let mut driver = Driver::launched("favorite-color");
-    driver.keys("K⏎64⏎⎋w ||·");
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("K⏎64⏎⎋w||·");
     let green = driver.values().iter().filter(|it| *it == "green").count();
     assert!((10..40).contains(&green), "{green}");
 }

@@ -144,8 +144,12 @@ impl Moment {
 
     /// Returns true if the gesture has only selected, written, and waited for less than ten seconds.
     pub(crate) fn only_writes_or_waits_briefly(&self) -> bool {
+        let mut waited = 0;
         self.gesture.iter().all(|input| match input {
-            Input::Wait(millis) => *millis < 10_000,
+            Input::Wait(millis) => {
+                waited += millis;
+                waited < 10_000
+            }
             Input::Key(KeyChord::Key(key)) => matches!(key, KeyCode::Char('w' | 'i' | '1'..='9')),
             _ => false,
         })

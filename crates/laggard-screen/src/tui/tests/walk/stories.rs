@@ -43,7 +43,7 @@ pub(super) fn all() -> Vec<(Start, String)> {
         (plain(3, one), "Tab; 1 w; 1 r; 2 r; 1 l 3 x Esc; w; (3 s);"),
         (
             plain(3, primary),
-            "; 1 l 3 +×2 Esc; 1 w; Space (1 s); i 2 r; 3 r; Tab; Tab; K; Esc e; Esc d;",
+            "; 1 l 3 +×2 Esc; 1 w; (1 s); i 2 r; 3 r; Tab; Tab; K; Esc e; Esc d;",
         ),
         // The diagram with every message, with clocks, and in its past.
         (
@@ -98,7 +98,7 @@ pub(super) fn all() -> Vec<(Start, String)> {
         .chain(of_the_opening())
         .map(|(start, keys)| (start, keys.to_owned()));
     let elections = [
-        format!("{FAILOVER}; w; Space (2 s); c; (20 s); 2 r; w; (9 s);"),
+        format!("{FAILOVER}; w; (2 s); c; (20 s); 2 r; w; (9 s);"),
         format!("{RAFT}; 1 p; 2 p; 1 w; (21 s);"),
         // Too few replies: at a primary that steps down, and for a write that a follower passes on.
         format!("{RAFT}; 1 p 2 p 1 w (17 s); Tab; Tab;"),
@@ -121,10 +121,7 @@ fn of_the_opening() -> Vec<(Start, &'static str)> {
             "; (60 s); w; 2 r; Space (4 s); (60 s); Tab; (60 s);",
         ),
         (opening(), "; 3 p w; (1 s); 1 w; (4 s); P; (4 s); r;"),
-        (
-            opening(),
-            "; 1 l 3 +×2 Esc; 1 w; Space (3 s); 2 w; (13 s); r;",
-        ),
+        (opening(), "; 1 l 3 +×2 Esc; 1 w; (3 s); 2 w; (13 s); r;"),
         (
             opening(),
             "; w; 2 r; e; Down; Esc; 3 r; r; Space (5 s); (60 s); (60 s);",
