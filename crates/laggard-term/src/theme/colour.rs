@@ -85,8 +85,8 @@ pub fn readable_on(colour: Color, ground: Color) -> Color {
     match colour {
         Color::Rgb(red, green, blue) => Rgb(red, green, blue).readable_on(ground).into(),
         Color::Indexed(index) if !is_readable(&index) => {
-            let tints = Rgb::of_index(index).tints_on(ground);
-            let readable = tints.map(Rgb::nearest_index).find(is_readable);
+            let mut tints = Rgb::of_index(index).indexed_tints_on(ground);
+            let readable = tints.find(is_readable);
             readable.map_or(colour, Color::Indexed)
         }
         _ => colour,
@@ -221,10 +221,33 @@ impl Rgb {
     /// Returns this colour, and then its mixtures with ever more white or black, whichever stands out
     /// more on `ground`.
     pub(super) fn tints_on(self, ground: Self) -> impl Iterator<Item = Self> {
-        let is_dark = ground.contrast(Self::WHITE) > ground.contrast(Self::BLACK);
-        let pole = if is_dark { Self::WHITE } else { Self::BLACK };
+        let pole = if ground.is_dark() {
+            Self::WHITE
+        } else {
+            Self::BLACK
+        };
         let percents = (0..=100).step_by(5);
         percents.map(move |percent| self.mixed_with(pole, percent))
+    }
+
+    /// Works like [`Self::tints_on`] in the 6×6×6 cube. All channels take each step together,
+    /// because a rounded mixture loses its hue: a darker red would be grey.
+    fn indexed_tints_on(self, ground: Self) -> impl Iterator<Item = u8> {
+        let cube = self.nearest_index() - 16;
+        (0..=5).map(move |steps| {
+            let [red, green, blue] = [cube / 36, cube / 6 % 6, cube % 6].map(|position| {
+                if ground.is_dark() {
+                    (position + steps).min(5)
+                } else {
+                    position.saturating_sub(steps)
+                }
+            });
+            16 + 36 * red + 6 * green + blue
+        })
+    }
+
+    fn is_dark(self) -> bool {
+        self.contrast(Self::WHITE) > self.contrast(Self::BLACK)
     }
 
     /// Returns the nearest tint of this colour that can be read on `ground`.

@@ -18,6 +18,9 @@ const INK: Rgb = Rgb(16, 18, 24);
 pub(crate) struct Fill {
     pub(super) rgb: Rgb,
     pub(super) index: u8,
+    /// The index for lifelines, if it is chosen. The 256 palette has few muted colours, and the
+    /// nearest ones would not differ in lightness.
+    pub(super) faded_index: Option<u8>,
 }
 
 /// One colour of the palette, on a dark and on a light terminal.
@@ -32,27 +35,43 @@ pub(super) struct Swatch {
 /// printed in grey. They differ also under protanopia and deuteranopia, as simulated after Machado,
 /// Oliveira and Fernandes (2009).
 pub(super) static PALETTE: [Swatch; 6] = [
-    swatch("blue", fill(0x2C_5EE0, 26)),
-    swatch("green", fill(0x3A_BE84, 36)),
-    swatch("lilac", fill(0xD0_BAFF, 183)),
+    Swatch {
+        name: "blue",
+        dark: fill(0x2C_5EE0, 26).fading_to(24),
+        light: fill(0x2C_5EE0, 26).fading_to(111),
+    },
+    Swatch {
+        name: "green",
+        dark: fill(0x3A_BE84, 36).fading_to(29),
+        light: fill(0x3A_BE84, 36).fading_to(115),
+    },
+    Swatch {
+        name: "lilac",
+        dark: fill(0xD0_BAFF, 183).fading_to(103),
+        light: fill(0xD0_BAFF, 183).fading_to(189),
+    },
     Swatch {
         name: "ice",
-        dark: fill(0xD8_F4FA, 195),
-        light: fill(0x0A_3838, 23),
+        dark: fill(0xD8_F4FA, 195).fading_to(109),
+        light: fill(0x0A_3838, 23).fading_to(66),
     },
     Swatch {
         name: "plum",
-        dark: fill(0x76_2C90, 90),
-        light: fill(0x76_2C90, 53),
+        dark: fill(0x76_2C90, 90).fading_to(53),
+        light: fill(0x76_2C90, 53).fading_to(96),
     },
-    swatch("red", fill(0xE5_484D, 196)),
+    Swatch {
+        name: "red",
+        dark: fill(0xE5_484D, 167).fading_to(88),
+        light: fill(0xE5_484D, 167).fading_to(174),
+    },
 ];
 
 /// The fill of an absent value, and of values for which no colour is left.
 pub(super) static GREY: Swatch = Swatch {
     name: "",
-    dark: fill(0x34_3844, 237),
-    light: fill(0xE2_E2E2, 254),
+    dark: fill(0x34_3844, 237).fading_to(235),
+    light: fill(0xE2_E2E2, 254).fading_to(255),
 };
 
 /// The amber of a band that announces trouble. No value has this fill.
@@ -97,6 +116,7 @@ const fn fill(hex: u32, index: u8) -> Fill {
     Fill {
         rgb: Rgb(red, green, blue),
         index,
+        faded_index: None,
     }
 }
 
@@ -109,6 +129,13 @@ const fn swatch(name: &'static str, fill: Fill) -> Swatch {
 }
 
 impl Fill {
+    const fn fading_to(self, index: u8) -> Self {
+        Self {
+            faded_index: Some(index),
+            ..self
+        }
+    }
+
     /// Returns this fill in true colour, with the more readable text colour on it.
     pub(super) fn true_style(self) -> Style {
         let text = if takes_ink(self.rgb) { INK } else { Rgb::WHITE };

@@ -15,6 +15,9 @@ use super::{
     roles::{ColourRole, Theme, ThemeKind},
 };
 
+/// The share of its fill's distance from the background that a bright lifeline keeps.
+const LIFELINE_STRENGTH: f64 = 0.58;
+
 /// The styles of one frame.
 #[derive(Clone, Copy, Debug)]
 pub struct Styles<'a> {
@@ -113,8 +116,8 @@ impl Styles<'_> {
         let needs_pattern = is_bright && swatch.is_some_and(|swatch| !PALETTE.contains(swatch));
         let style = match self.theme.depth {
             ColourDepth::True => self.faded_fill(value, is_bright),
-            _ if is_bright => self.fill(value),
-            _ => self.fill_style(&GREY),
+            _ if is_bright => self.faded_indexed_fill(self.fill_of(value)),
+            _ => self.faded_indexed_fill(self.shade(&GREY)),
         };
         (if needs_pattern { pattern } else { " " }, style)
     }
@@ -122,12 +125,25 @@ impl Styles<'_> {
     /// Returns a shade between the fill of `value` and the background, on which a chip stands out.
     fn faded_fill(self, value: &str, is_bright: bool) -> Style {
         let ground = self.theme.ground();
-        let (strength, text_percent) = if is_bright { (0.58, 0) } else { (0.17, 50) };
+        let (strength, text_percent) = if is_bright {
+            (LIFELINE_STRENGTH, 0)
+        } else {
+            (0.17, 50)
+        };
         let shade = self.fill_of(value).rgb.faded_on(ground, strength);
         let text = Rgb(!ground.0, !ground.1, !ground.2).mixed_with(shade, text_percent);
         Style::new()
             .fg(text.readable_on(shade).into())
             .bg(shade.into())
+    }
+
+    /// Works like [`Self::faded_fill`] in 256 colours, which have room for one shade only.
+    fn faded_indexed_fill(self, fill: Fill) -> Style {
+        let index = fill.faded_index.unwrap_or_else(|| {
+            let shade = fill.rgb.faded_on(self.theme.ground(), LIFELINE_STRENGTH);
+            shade.nearest_index()
+        });
+        Fill { index, ..fill }.indexed_style()
     }
 
     /// Returns the style of a card's footer: bold, on another shade of the value's fill.

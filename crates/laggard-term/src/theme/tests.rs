@@ -253,6 +253,28 @@ proptest! {
 }
 
 #[test]
+fn a_lifeline_is_fainter_than_the_chip_on_it() {
+    let names = PALETTE.each_ref().map(|swatch| swatch.name);
+    let mut colours = ValueColours::default();
+    assign(&mut colours, &names);
+    for theme in colourful_themes() {
+        let styles = Styles {
+            theme,
+            glyphs: &UNICODE,
+            colours: &colours,
+        };
+        let strength =
+            |style: Style| (rgb(style.bg).lightness() - theme.ground().lightness()).abs();
+        for name in names {
+            let (_, lifeline) = styles.lifeline(name, true);
+            let step = strength(styles.fill(name)) - strength(lifeline);
+            assert!(step >= MIN_LIGHTNESS_STEP, "{name} in {theme:?}: {step}");
+            assert!(is_readable(lifeline, theme), "{name} in {theme:?}");
+        }
+    }
+}
+
+#[test]
 fn the_chips_of_the_palette_differ_in_lightness() {
     let names: Vec<&str> = PALETTE.iter().chain([&GREY]).map(|it| it.name).collect();
     let mut colours = ValueColours::default();
