@@ -344,7 +344,7 @@ impl<'a> Header<'a> {
             styles: self.ui.styles(),
         };
         let title = cells(self.snapshot.scenario.title.width() + SUBTITLE_WIDTH);
-        let has_room = title.saturating_add(tabs.width() + CLOCK_WIDTH) <= width;
+        let has_room = title.saturating_add(TabBar::width() + CLOCK_WIDTH) <= width;
         (has_room || tabs.current != View::Replicas).then_some(tabs)
     }
 
@@ -353,14 +353,15 @@ impl<'a> Header<'a> {
     fn render_name(
         &self,
         area: Rect,
-        tabs: Option<&TabBar<'_>>,
+        has_tabs: bool,
         buffer: &mut Buffer,
         frame: &mut LastFrame,
     ) -> Rect {
         let title = *self.title_widths().end();
-        let taken = match tabs {
-            Some(tabs) => title.max(area.width / 2).saturating_add(tabs.width()),
-            None => title,
+        let taken = if has_tabs {
+            title.max(area.width / 2).saturating_add(TabBar::width())
+        } else {
+            title
         };
         let [long, short] = NAMES;
         let fits = taken.saturating_add(GAP + cells(long.width())) <= area.width;
@@ -390,7 +391,7 @@ impl<'a> Header<'a> {
         let clock = self.clock(area.width);
         let [mut left, right] = split_right(area, &clock);
         if self.names_program {
-            left = self.render_name(left, tabs.as_ref(), buffer, frame);
+            left = self.render_name(left, tabs.is_some(), buffer, frame);
         }
         if let Some(tabs) = tabs {
             left.width = left.width.min(area.width.saturating_sub(CLOCK_WIDTH));

@@ -24,7 +24,7 @@ pub(crate) struct TabBar<'a> {
 
 impl TabBar<'_> {
     /// Returns the columns of all tabs.
-    pub(crate) fn width(&self) -> u16 {
+    pub(crate) fn width() -> u16 {
         let widths = View::VARIANTS.iter().map(|view| view.title().len() + 2);
         cells(widths.sum())
     }
@@ -40,7 +40,7 @@ impl TabBar<'_> {
         frame: &mut LastFrame,
     ) -> Rect {
         let width = |view: &View| cells(self.label(*view).len());
-        let all = self.width();
+        let all = Self::width();
         let after = |title_width: &u16| area.x.saturating_add(*title_width).saturating_add(1);
         let last = area.right().saturating_sub(all);
         let (views, start) = if after(title_widths.start()) <= last {
