@@ -239,7 +239,7 @@ impl<'a> Ribbons<'a> {
         if links.is_empty() || !has_room {
             return String::new();
         }
-        let list = format!("Cut now: {}", links.join(", "));
+        let list = format!("Still cut: {}", links.join(", "));
         if cells(list.width()) <= area.width {
             list
         } else {

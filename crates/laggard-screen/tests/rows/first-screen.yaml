@@ -44,6 +44,7 @@
     - {keys: 3 c, shows: [c crash P heal C restart]}
     - {keys: Tab, shows: [P heal C restart]}
     - {keys: P C, lacks: [P heal, C restart]}
+    - {keys: z, shows: [C thaw]}
 
 - rule: the row of keys grows with the window, which also shows the tabs
   preset: favorite-color

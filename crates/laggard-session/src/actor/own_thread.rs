@@ -26,7 +26,7 @@ pub fn spawn_on_own_thread(
         spawn_with_journal(scenario, start, journal)
     };
     thread::Builder::new()
-        .name("laboratory".into())
+        .name("session".into())
         .spawn(move || runtime.block_on(task))?;
     Ok(handle)
 }

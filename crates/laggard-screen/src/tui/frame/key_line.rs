@@ -389,15 +389,19 @@ impl StatefulWidget for &KeyLine<'_> {
     }
 }
 
-/// Returns the keys that heal what is cut, and that restart the selected replica.
+/// Returns the keys that heal what is cut, and that bring back the selected replica.
 fn remedy_keys(layer: KeymapLayer, ui: &Ui, snapshot: &Snapshot) -> Vec<KeyHint> {
     let node = ui.selection.replica;
     let mut keys = Vec::new();
     if !snapshot.view.partitions.is_empty() {
         keys.extend(hint(layer, Action::Heal, "heal"));
     }
-    if snapshot.view.replica(node).status != NodeStatus::Up && !snapshot.is_gone(node) {
-        keys.extend(hint(layer, Action::Restart, "restart"));
+    match snapshot.view.replica(node).status {
+        NodeStatus::Crashed if !snapshot.is_gone(node) => {
+            keys.extend(hint(layer, Action::Restart, "restart"))
+        }
+        NodeStatus::Frozen => keys.extend(hint(layer, Action::Restart, "thaw")),
+        NodeStatus::Crashed | NodeStatus::Up => {}
     }
     keys
 }

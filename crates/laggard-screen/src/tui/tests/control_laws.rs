@@ -1,7 +1,7 @@
 //! Laws of the controls that a newcomer sees first: the latency, and the row of keys.
 
 use laggard_explain::sentences::short_duration_range;
-use laggard_sim::{SimDuration, net::LatencyDistribution};
+use laggard_sim::{NodeStatus, SimDuration, net::LatencyDistribution};
 use laggard_testkit::{rng, runs};
 use rand::seq::IndexedRandom as _;
 
@@ -35,7 +35,8 @@ fn remedies(moment: &Moment) -> Vec<&'static str> {
         words.push("P heal");
     }
     if !moment.newest.view.is_up(selected) && !moment.newest.is_gone(selected) {
-        words.push("C restart");
+        let is_frozen = moment.newest.view.replica(selected).status == NodeStatus::Frozen;
+        words.push(if is_frozen { "C thaw" } else { "C restart" });
     }
     words
 }

@@ -362,7 +362,7 @@ fn siblings_lie_above_each_other_for_as_long_as_they_are_held() {
 fn cut_links_are_listed_and_part_no_ribbons() {
     let mut driver = Driver::after(5, "1l4x⎋1l5x⎋2l4x⎋2l5x⎋1w|||·");
     let text = driver.text(120, 50);
-    let list = text.lines().find(|row| row.contains("Cut now"));
+    let list = text.lines().find(|row| row.contains("Still cut"));
     assert_eq!(list.map(|row| row.matches('↔').count()), Some(4), "{text}");
     let area = layout(&driver).area;
     assert!(

@@ -578,6 +578,7 @@ fn change_words(setting: &Setting, choice: &Choice) -> String {
     match value.as_str() {
         "on" | "true" => label.to_owned(),
         "false" => format!("{label} off"),
+        "light" | "heavy" => format!("{value} {label}"),
         _ if setting.kind != SettingKind::Design || setting.is_switch => format!("{label} {value}"),
         "1" => format!("1 {}", label.trim_end_matches('s')),
         count if count.parse::<usize>().is_ok() => format!("{count} {label}"),
