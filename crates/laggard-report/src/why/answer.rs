@@ -27,7 +27,7 @@ pub struct WhyAnswer {
     pub explanation: Explanation,
     /// How the run fits a consistency model although it breaks a session guarantee.
     pub(super) fitting_model: Option<String>,
-    /// See [`lasting`](super::question::WhyQuestion::lasting).
+    /// A sentence about what else is still wrong, and how to ask about it.
     pub lasting: Option<String>,
 }
 

@@ -100,7 +100,7 @@ impl<'a> Replay<'a> {
         snapshot
     }
 
-    /// Works like [`Self::snapshot`], and adds the other run if the sentence compares two.
+    /// Returns the snapshot at the playhead, with the other run if the sentence compares two.
     pub fn snapshot_with_comparison(&mut self, moment: Moment) -> Snapshot {
         let mut snapshot = self.snapshot(moment);
         let focus = moment.step.and(snapshot.script.focus.as_ref());

@@ -111,7 +111,7 @@ pub struct ScreenSummary {
 /// A student who has joined the class.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Participant {
-    /// The name that the student has typed, after [`NAME_PREFIX`](laggard_view::NAME_PREFIX). The screen and the run must use
+    /// The name that the student has typed, after [`NAME_PREFIX`]. The screen and the run must use
     /// [`ClassState::public_name`] instead.
     pub name: Arc<str>,
     /// The clients of the cluster that belong to this participant.

@@ -182,7 +182,7 @@ pub(crate) struct ScriptProgress {
 /// advances. The same code therefore serves the screen, where the network actor drives it in real
 /// time, and the line mode and the tests, which do not wait.
 ///
-/// One driver owns it, so it needs no lock, and readers get a [`Snapshot`](crate::Snapshot) instead
+/// One driver owns it, so it needs no lock, and readers get a [`Snapshot`](laggard_view::Snapshot) instead
 /// of a reference. A long task would then delay every request. So under the network actor, replays
 /// and diagnoses run in *slices*, and the actor takes requests between two slices.
 ///

@@ -172,7 +172,7 @@ impl WorkSaver {
 pub struct Ending {
     /// The exit status, or the error that has ended the sitting.
     pub status: io::Result<u8>,
-    /// The results of [`UnsavedWork::save`].
+    /// The result of saving each piece of [`UnsavedWork`].
     pub saves: Vec<Result<String, String>>,
     pub warning: Option<String>,
 }

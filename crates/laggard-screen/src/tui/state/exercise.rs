@@ -22,7 +22,7 @@ pub(crate) enum Exercise {
 #[derive(Debug, Clone)]
 pub struct Assignment {
     pub homework: Homework,
-    /// One of the lessons that the homework covers, for [`Exercise::as_lesson`].
+    /// One of the lessons that the homework covers.
     pub lesson: Option<Arc<Lesson>>,
     /// The name of the file to hand in.
     pub file: String,
