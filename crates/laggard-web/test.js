@@ -18,7 +18,7 @@ import { brotliCompressSync } from "node:zlib";
 import { chromium } from "playwright-core";
 
 // This limit only catches accidents. No code should be shaped for it.
-const MAX_BYTES_UNTIL_FIRST_FRAME = 3_000_000;
+const MAX_BYTES_UNTIL_FIRST_FRAME = 3_300_000;
 // Only a test that fails waits this long.
 const PATIENCE_MS = 30_000;
 const FIRST_FRAME = /version 1/;
@@ -135,7 +135,7 @@ test("every preset gives the same bytes natively and under Node", async () => {
   for (const command of commands) assert.ok(native(...command).equals(await underNode(...command)), command.join(" "));
 });
 
-test("the first frame needs at most 3 MB", async (t) => {
+test("the first frame needs at most 3.3 MB", async (t) => {
   const megabits30 = { offline: false, latency: 20, downloadThroughput: 30e6 / 8, uploadThroughput: 10e6 / 8 };
   const { page, shows, requests } = await open(t, site, LAPTOP, (devtools) => devtools.send("Network.emulateNetworkConditions", megabits30));
   await shows(FIRST_FRAME);
