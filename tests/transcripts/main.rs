@@ -49,7 +49,11 @@ fn transcript_names() -> Vec<String> {
 fn check(name: &str) -> Result<(), Failed> {
     let path = format!("{FOLDER}/{name}.md");
     let stored = fs::read_to_string(repository().join(&path))?;
-    let shell = Shell::new(Path::new(env!("CARGO_BIN_EXE_laggard")), repository())?;
+    // In its own folder, the program would find a web page that has been built beside it.
+    let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR"))?;
+    let program = folder.path().join("laggard");
+    fs::hard_link(env!("CARGO_BIN_EXE_laggard"), &program)?;
+    let shell = Shell::new(&program, repository())?;
     let present = refresh(&stored, &shell, Shell::transcribe)?;
     if present == stored {
         return Ok(());

@@ -398,7 +398,7 @@ fn remedy_keys(layer: KeymapLayer, ui: &Ui, snapshot: &Snapshot) -> Vec<KeyHint>
     }
     match snapshot.view.replica(node).status {
         NodeStatus::Crashed if !snapshot.is_gone(node) => {
-            keys.extend(hint(layer, Action::Restart, "restart"))
+            keys.extend(hint(layer, Action::Restart, "restart"));
         }
         NodeStatus::Frozen => keys.extend(hint(layer, Action::Restart, "thaw")),
         NodeStatus::Crashed | NodeStatus::Up => {}
