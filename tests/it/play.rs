@@ -3,8 +3,8 @@
 use std::{collections::BTreeSet, fs, path::Path, sync::Arc};
 
 use laggard_game::{
-    GameChoice, GamePosition, GameProgress, GameRun, GameSession, NamedLevel, TextTone,
-    check_level, solution_text,
+    GameChoice, GamePosition, GameProgress, GameSession, NamedLevel, TextTone, check_level,
+    solution_text, start_level,
 };
 use laggard_run::{Outcome, Timeline, check::Verdict};
 use laggard_screen::presets::{builtin_level, builtin_level_names};
@@ -36,7 +36,7 @@ fn small_level(play: &str) -> String {
 const STALE: &str = "reached: {read: last, returns: old}";
 
 fn first_position(scenario: &Arc<Scenario>) -> GamePosition {
-    GamePosition::next(GameRun::new(scenario).expect("a level"))
+    GamePosition::next(start_level(scenario).expect("a level"))
 }
 
 fn session(scenario: Arc<Scenario>) -> GameSession {

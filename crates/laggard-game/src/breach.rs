@@ -15,10 +15,11 @@ use laggard_sim::{
     data::{Value, Version},
     protocol::{primary::ReplicationEvent, sql::SqlEvent},
 };
+use laggard_solver::GameRun;
 
 use crate::{
     log::{LogKind, run_log},
-    run::GameRun,
+    run::LevelRun as _,
     words::{client_name, time_text, write_value},
 };
 use laggard_explain::{
@@ -30,7 +31,7 @@ use laggard_explain::{
 /// letter and no full stop. `shown` is the moment that the picture shows, if that is not the end.
 pub(super) fn breach_text(run: &GameRun, shown: Option<&Timeline>) -> Option<String> {
     let mut goal = Vec::new();
-    collect_met_conditions(&run.level.reached, &run.timeline, &mut goal);
+    collect_met_conditions(&run.level().reached, &run.timeline, &mut goal);
     let breach = Breach {
         timeline: &run.timeline,
         goal,

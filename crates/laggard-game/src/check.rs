@@ -6,13 +6,14 @@ use std::{fmt::Write as _, sync::Arc};
 use laggard_preset::problem::quoted;
 use laggard_run::{ExpectationResult, check::Verdict};
 use laggard_sim::{RunPosition, scenario::Scenario};
+use laggard_solver::{GameRun, PlayedMove};
 use laggard_support::text::pluralize;
 
 use crate::{
     breach::breach_text,
     defence::{calm_prices, repeat_attack, with_fix},
     position::GamePosition,
-    run::{GameRun, PlayedMove},
+    run::{LevelRun as _, start_level},
     search::{CHECK_BUDGET, LevelSearch},
     words::attack_text,
 };
@@ -23,20 +24,20 @@ const MAX_LISTED: usize = 40;
 /// Checks the level's minimum number of moves, and that some fix stops each winning attack.
 /// Returns an empty list if the preset is not a level.
 pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
-    let Some(start) = GameRun::new(scenario) else {
+    let Some(start) = start_level(scenario) else {
         return Vec::new();
     };
     let search = LevelSearch::of(&start, CHECK_BUDGET);
     let result =
-        |what: &str, verdict| ExpectationResult::other(Some(start.level.line), what, verdict);
+        |what: &str, verdict| ExpectationResult::other(Some(start.level().line), what, verdict);
     let judge = |mistake| Verdict::from_evidence(mistake, RunPosition::default());
-    if !search.is_complete() {
-        let why = if search.has_cut_off_run {
+    if !search.tried.is_complete() {
+        let why = if search.tried.has_cut_off_run {
             "the story is too long and was cut off; shorten its pauses".into()
         } else {
             format!(
                 "the search gave up after {} games; allow fewer moves or turns",
-                search.games
+                search.tried.games
             )
         };
         return vec![result("the least number of moves", Verdict::Unknown(why))];
@@ -45,7 +46,7 @@ pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
         "the least number of moves",
         judge(least_moves_mistake(&start, &search)),
     )];
-    if !start.level.fixes.is_empty() {
+    if !start.level().fixes.is_empty() {
         results.push(result("the cures", judge(fixes_mistake(&start, &search))));
     }
     results
@@ -53,14 +54,14 @@ pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
 
 fn least_moves_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> {
     if let Some(unused) =
-        (0..start.level.rules.len().max(1)).find(|rule| !search.offered.contains(rule))
+        (0..start.level().rules.len().max(1)).find(|rule| !search.tried.offered.contains(rule))
     {
         let number = unused + 1;
         return Some(format!(
             "move {number} of `allow` is never possible; check its `at`, and `turns`"
         ));
     }
-    let claimed = start.level.least_moves;
+    let claimed = start.level().least_moves;
     let best = search.wins.first();
     match best {
         Some(moves) if moves.is_empty() => {
@@ -74,7 +75,7 @@ fn least_moves_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> 
         )),
         None => Some(format!(
             "write `least: never`: none of the {} games wins",
-            search.games
+            search.tried.games
         )),
     }
 }
@@ -85,7 +86,7 @@ fn fixes_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> {
         return Some("no attack wins, so there is nothing to fix; remove `cures`".into());
     }
     let mut fixed = Vec::new();
-    for fix in &start.level.fixes {
+    for fix in &start.level().fixes {
         match with_fix(start, fix) {
             Ok(run) => fixed.push(run),
             Err(why) => return Some(format!("{}: {why}", quoted(&fix.say))),
@@ -108,7 +109,7 @@ fn way_text(start: &GameRun, moves: &[PlayedMove]) -> String {
 /// Describes all ways to win a level, and what each fix does against them. Returns `None` if the
 /// preset is not a level.
 pub fn solution_text(scenario: &Arc<Scenario>) -> Option<String> {
-    let start = GameRun::new(scenario)?;
+    let start = start_level(scenario)?;
     let search = LevelSearch::of(&start, CHECK_BUDGET);
     let mut text = format!("{}\n{}\n", scenario.title, search_text(&start, &search));
     for moves in search.wins.iter().take(MAX_LISTED) {
@@ -122,7 +123,7 @@ pub fn solution_text(scenario: &Arc<Scenario>) -> Option<String> {
     if search.wins.len() > MAX_LISTED {
         let _ = writeln!(text, "  and {} more", search.wins.len() - MAX_LISTED);
     }
-    for fix in &start.level.fixes {
+    for fix in &start.level().fixes {
         let _ = writeln!(text, "cure: {}", fix.say);
         let lines = match with_fix(&start, fix) {
             Ok(fixed) => fix_lines(&start, &fixed, &search),
@@ -134,9 +135,9 @@ pub fn solution_text(scenario: &Arc<Scenario>) -> Option<String> {
 }
 
 fn search_text(start: &GameRun, search: &LevelSearch) -> String {
-    let games = pluralize(search.games, "game");
-    let moves = pluralize(start.level.max_moves as u64, "move");
-    let extent = if search.is_complete() {
+    let games = pluralize(search.tried.games, "game");
+    let moves = pluralize(start.level().max_moves as u64, "move");
+    let extent = if search.tried.is_complete() {
         "complete"
     } else {
         "NOT complete"

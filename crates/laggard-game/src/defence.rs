@@ -8,13 +8,10 @@ use laggard_sim::{
     action::OperationKind::{self, Read, Write},
     scenario::{FixConfig, Scenario},
 };
+use laggard_solver::{GameRun, PlayedMove, TurnSubject, UpcomingEvent};
 use laggard_support::text::pluralize;
 
-use crate::{
-    position::GamePosition,
-    run::{GameRun, PlayedMove},
-    turn::{TurnSubject, UpcomingEvent},
-};
+use crate::{position::GamePosition, run::start_level};
 
 /// Why a fix cannot be applied to its level.
 #[derive(Debug, thiserror::Error)]
@@ -55,7 +52,7 @@ pub(super) fn with_fix(start: &GameRun, fix: &FixConfig) -> Result<GameRun, FixE
         return Err(FixError::ChangesReplicas);
     }
     let seed = start.timeline.seed();
-    GameRun::new(&Arc::new(Scenario { seed, ..fixed })).ok_or(FixError::NoLevel)
+    start_level(&Arc::new(Scenario { seed, ..fixed })).ok_or(FixError::NoLevel)
 }
 
 /// Plays the moves of another game to the end of the script. Each move is made before the same

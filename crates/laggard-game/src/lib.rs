@@ -2,11 +2,9 @@
 //!
 //! ```text
 //! levels    a level and its name
-//! turn      the event that is about to happen
-//! moves     what the player may do at a turn, as commands
-//! run       runs the script step by step
+//! run       begins a game under the rules of a level
 //! position  a run at a turn; a move or a pass gives the next position
-//! search    tries every sequence of moves
+//! search    finds every way to win, with `laggard-solver`
 //! defence   repeats an attack against a changed setting, and measures its cost
 //! check     verifies what a level claims about itself
 //! breach    explains why an attack works
@@ -26,14 +24,12 @@ mod check;
 mod defence;
 mod levels;
 mod log;
-mod moves;
 mod page;
 mod position;
 mod progress;
 mod run;
 mod search;
 mod session;
-mod turn;
 mod words;
 
 pub use check::{check_level, solution_text};
@@ -42,6 +38,6 @@ pub use log::{LogKind, LogLine};
 pub use page::{GamePage, PageParagraph, ShownMove, TextTone};
 pub use position::GamePosition;
 pub use progress::GameProgress;
-pub use run::GameRun;
+pub use run::start_level;
 pub use session::{GameChoice, GameSession};
 pub use words::{time_text, with_full_stop};

@@ -11,11 +11,11 @@ use laggard_sim::{
         primary::{ReplicationEvent, Resync},
     },
 };
+use laggard_solver::{GameRun, TurnSubject};
 
 use crate::{
     position::OpenTurn,
-    run::{GameRun, PLAYER},
-    turn::TurnSubject,
+    run::PLAYER,
     words::{client_name, move_text, subject_text, time_text, with_full_stop},
 };
 

@@ -4,6 +4,7 @@ use std::fmt;
 
 use laggard_run::Timeline;
 use laggard_sim::{MessageId, RunPosition, scenario::FixConfig};
+use laggard_solver::{GameRun, TurnMessage};
 use laggard_support::text::pluralize;
 
 use crate::{
@@ -12,9 +13,8 @@ use crate::{
     log::{LogLine, run_log, turn_text},
     position::GamePosition,
     progress::LevelRecord,
-    run::GameRun,
+    run::LevelRun as _,
     session::{FixTrial, GameChoice, GameSession, GameStage},
-    turn::TurnMessage,
     words::{attack_text, message_note, move_text, obstacle_text, with_full_stop},
 };
 
@@ -233,7 +233,7 @@ impl GameSession {
             ),
             text: vec![PageParagraph::new(
                 TextTone::Goal,
-                format!("Goal: {}", run.level.goal),
+                format!("Goal: {}", run.level().goal),
             )],
             run: Some(run),
             question: GENERAL_QUESTION.into(),
@@ -251,7 +251,7 @@ impl GameSession {
                 self.levels[self.current].scenario.about.clone(),
             ),
         );
-        let moves = pluralize(start.level.max_moves as u64, "move");
+        let moves = pluralize(start.level().max_moves as u64, "move");
         GamePage {
             outcome: vec![PageParagraph::new(
                 TextTone::Plain,
@@ -329,7 +329,7 @@ impl GameSession {
     }
 
     fn debrief<'a>(&self, run: &'a GameRun, proof: Option<u64>) -> GamePage<'a> {
-        let level = &run.level;
+        let level = run.level();
         let mut page = GamePage {
             run: None,
             ..self.level_page(run)
@@ -387,7 +387,7 @@ impl GameSession {
     }
 
     fn fix_menu<'a>(&self, won: &'a GameRun) -> GamePage<'a> {
-        let fixes = won.level.fixes.iter().enumerate();
+        let fixes = won.level().fixes.iter().enumerate();
         let entry = |(index, fix): (usize, &FixConfig)| {
             let mark = if self.tried_fixes.contains(&index) {
                 " [tried]"
@@ -397,13 +397,13 @@ impl GameSession {
             (format!("{}{mark}", fix.say), GameChoice::Fix(index))
         };
         let task = "Now the machines are yours. Change one setting so that the same attack fails.";
-        let untried = (0..won.level.fixes.len()).find(|fix| !self.tried_fixes.contains(fix));
+        let untried = (0..won.level().fixes.len()).find(|fix| !self.tried_fixes.contains(fix));
         GamePage {
             text: vec![
                 PageParagraph::new(TextTone::Goal, task),
                 PageParagraph::new(
                     TextTone::Plain,
-                    format!("The attacker's goal: {}", won.level.goal),
+                    format!("The attacker's goal: {}", won.level().goal),
                 ),
                 PageParagraph::new(TextTone::Aside, format!("The attack: {}", attack_text(won))),
             ],
@@ -416,7 +416,7 @@ impl GameSession {
     }
 
     fn fix_result<'a>(&self, trial: &'a FixTrial, won: &'a GameRun) -> GamePage<'a> {
-        let fix = &won.level.fixes[trial.fix];
+        let fix = &won.level().fixes[trial.fix];
         let other_fix = ("Try another setting".to_owned(), GameChoice::FixMenu);
         let mut page = GamePage {
             text: vec![PageParagraph::new(
@@ -469,13 +469,13 @@ fn obstacle(run: &GameRun) -> Option<String> {
     if run.is_cut_off() {
         return None;
     }
-    obstacle_text(&run.level.reached, &run.timeline)
+    obstacle_text(&run.level().reached, &run.timeline)
 }
 
 fn win_verdict(run: &GameRun) -> PageParagraph {
     let moves = run.moves.len();
     let won = format!("You won with {}.", pluralize(moves as u64, "move"));
-    let details = match run.level.least_moves {
+    let details = match run.level().least_moves {
         Some(least) if least < moves => vec![format!("It can be done with {least}.")],
         Some(1) if moves == 1 => Vec::new(),
         Some(least) if least == moves => vec!["That is the fewest moves known.".into()],

@@ -1,13 +1,10 @@
-//! A position of the game: a run at a turn, or at its end. The screen and the search play the same positions.
+//! A position of the game: a run at a turn, or at its end.
 
 use laggard_run::Timeline;
 use laggard_sim::SimTime;
+use laggard_solver::{GameMove, GameRun, StepOutcome, UpcomingEvent};
 
-use crate::{
-    moves::GameMove,
-    run::{GameRun, StepOutcome},
-    turn::UpcomingEvent,
-};
+use crate::run::LevelRun as _;
 
 /// A run that is waiting at a turn or has ended.
 #[derive(Debug, Clone)]
@@ -50,8 +47,7 @@ impl GamePosition {
                 run.step();
             }
             run.timeline.rest_until(ahead.timeline.position().time);
-            let mut offers = GameMove::all(&run.level);
-            offers.retain(|offer| run.commands(*offer, upcoming).is_some());
+            let offers = run.offers(upcoming);
             if !offers.is_empty() {
                 return Self {
                     run,
@@ -115,9 +111,7 @@ impl GamePosition {
 
     /// Returns true if the script has ended and the goal holds.
     pub fn is_won(&self) -> bool {
-        self.turn.is_none()
-            && !self.run.is_cut_off()
-            && self.run.timeline.meets(&self.run.level.reached)
+        self.turn.is_none() && self.run.meets_goal()
     }
 
     /// Returns the run at the moment when the game was won. This is the earliest moment after the
@@ -137,7 +131,7 @@ impl GamePosition {
         let mut reached = None;
         while timeline.position().step < end.step && timeline.step_within(SimTime::MAX) == Ok(true)
         {
-            if timeline.meets(&self.run.level.reached) {
+            if timeline.meets(&self.run.level().reached) {
                 reached.get_or_insert(timeline.position());
             } else {
                 reached = None;

@@ -8,15 +8,15 @@
 
 use laggard_run::Timeline;
 use laggard_sim::SimTime;
+use laggard_solver::{GameMove, GameRun};
 use laggard_support::text::pluralize;
 
 use crate::{
     defence::{calm_prices, prices, repeat_attack, with_fix},
     levels::NamedLevel,
-    moves::GameMove,
     position::GamePosition,
     progress::{GameProgress, LevelRecord},
-    run::GameRun,
+    run::{LevelRun as _, start_level},
     search::{LevelSearch, SCREEN_BUDGET},
     words::attack_text,
 };
@@ -126,7 +126,7 @@ impl GameSession {
         match choice {
             GameChoice::Levels => self.stage = GameStage::Levels,
             GameChoice::Level(index) => {
-                self.start = Some(GameRun::new(&self.levels.get(index)?.scenario)?);
+                self.start = Some(start_level(&self.levels.get(index)?.scenario)?);
                 self.current = index;
                 self.stage = GameStage::Briefing;
                 self.hints_shown = 0;
@@ -191,8 +191,8 @@ impl GameSession {
     /// The author's hints, then the engine's solution, then the first hint again.
     fn next_hint(&mut self) -> Option<String> {
         let start = self.start.as_ref()?;
-        let hints = &start.level.hints;
-        let index = self.hints_shown % (start.level.hints.len() + 1);
+        let hints = &start.level().hints;
+        let index = self.hints_shown % (start.level().hints.len() + 1);
         self.hints_shown += 1;
         if let Some(hint) = hints.get(index) {
             let then = if index + 1 == hints.len() {
@@ -216,7 +216,7 @@ impl GameSession {
         let Some(start) = &self.start else { return };
         let search = LevelSearch::of(start, SCREEN_BUDGET);
         if search.is_proof() {
-            self.stage = GameStage::Debrief(Some(search.games));
+            self.stage = GameStage::Debrief(Some(search.tried.games));
             return self.record(LevelRecord::default());
         }
         self.note = Some(match search.wins.first() {
@@ -234,7 +234,7 @@ impl GameSession {
     fn try_fix(&mut self, index: usize) -> Option<SimTime> {
         let start = self.start.as_ref()?;
         let won = self.positions.last()?;
-        let fixed = match with_fix(start, start.level.fixes.get(index)?) {
+        let fixed = match with_fix(start, start.level().fixes.get(index)?) {
             Ok(fixed) => fixed,
             Err(why) => {
                 self.note = Some(format!("This setting cannot be used: {why}."));

@@ -16,13 +16,10 @@ use laggard_sim::{
     protocol::MessageKind,
     scenario::{MoveKind, MoveRule},
 };
+use laggard_solver::{CacheMessageName, GameMove, GameRun, PlayedMove, TurnSubject};
 use laggard_support::text::capitalize;
 
-use crate::{
-    moves::GameMove,
-    run::{GameRun, PlayedMove},
-    turn::{CacheMessageName, TurnSubject},
-};
+use crate::run::LevelRun as _;
 
 /// Formats a time of the run as the screen shows it, such as `2.2 s`.
 pub fn time_text(time: SimTime) -> String {
@@ -240,7 +237,7 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
         amount,
         text,
         ..
-    } = &run.level.rules[game_move.rule];
+    } = &run.level().rules[game_move.rule];
     if let Some(text) = text {
         let first = if kind.hits_replicas() {
             replica
@@ -283,7 +280,7 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
 
 /// Returns what a move has done to its message; `None` if it leaves no message in flight.
 pub(super) fn message_note(game_move: GameMove, run: &GameRun) -> Option<String> {
-    let rule = &run.level.rules[game_move.rule];
+    let rule = &run.level().rules[game_move.rule];
     let span = SimDuration(rule.amount.unsigned_abs());
     match rule.kind {
         MoveKind::Delay => Some(format!("delayed by {}", short_duration(span))),

@@ -83,7 +83,8 @@ pub use sim::{
     DisplayNames, DropReason, EventKind, EventQueue, FORGOTTEN_VERSION, Fact, Flood, FloodKind,
     Halt, HeldBackView, HintView, IdleMessage, IdleTraffic, IsDispensable, LinkCut, LinksView,
     MemberError, MemberView, MentionForm, MessageDescription, MessageSignature, MessageView,
-    MonitoredLag, NodeStatus, OperationOutcome, PatroniStatus, Phrase, PhrasePart, RegionView,
-    ReplicaView, RingView, Simulation, SqlServerView, StreamView, SubmittedOperation, TransferKind,
-    TransferView, UpstreamView, WordKind, WordMark, WriteMention, client_name, in_prose,
+    MonitoredLag, NextArrival, NodeStatus, OperationOutcome, PatroniStatus, Phrase, PhrasePart,
+    RegionView, ReplicaView, RingView, Simulation, SqlServerView, StreamView, SubmittedOperation,
+    TransferKind, TransferView, UpstreamView, WordKind, WordMark, WriteMention, client_name,
+    in_prose,
 };

@@ -65,6 +65,7 @@ pub use members::{
     view::{RingView, StreamView, TransferView},
 };
 pub use names::{DisplayNames, FORGOTTEN_VERSION, client_name, in_prose};
+pub use network::arrival::NextArrival;
 pub use network::description::{MessageDescription, MessageSignature, SubmittedOperation};
 pub(crate) use network::message::NetworkMessage;
 pub use phrase::{MentionForm, Phrase, PhrasePart, WordKind, WordMark, WriteMention};

@@ -142,6 +142,9 @@
 //! it holds             linearizable::a_violation_in_a_wider_view_…
 //! ```
 //!
+//! **What could go wrong.** The search for bad runs is exact for quorums, each run that it offers
+//! needs all of its losses, and no random loss refutes its "cannot": `risks::…`.
+//!
 //! **Caches.** A lease, or a versioned set, keeps every read fresh.
 //!
 //! ```text
@@ -199,6 +202,7 @@ mod replication_state;
 mod reruns;
 mod retries;
 mod revisions;
+mod risks;
 mod saved;
 mod sessions;
 mod settled;

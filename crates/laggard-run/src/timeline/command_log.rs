@@ -194,6 +194,18 @@ impl Timeline {
         Self::from_keyframe(seed, Keyframe::start(scenario, seed))
     }
 
+    /// Like [`Self::new`], for a test: the protocol has `bug`, also after a restart of the timeline.
+    #[cfg(debug_assertions)]
+    #[doc(hidden)]
+    pub fn with_bug(
+        scenario: Arc<Scenario>,
+        seed: Seed,
+        bug: laggard_sim::injected_bug::InjectedBug,
+    ) -> Self {
+        let state = RunState::new(Simulation::new(scenario, seed).with_bug(bug));
+        Self::from_keyframe(seed, Keyframe::new(state, &FactLog::default(), 0))
+    }
+
     /// Sets how many commands the log may hold. Beyond that the oldest are forgotten, and the run cannot be rewound to them.
     pub fn limit_commands(&mut self, max_commands: usize) {
         self.max_commands = max_commands;

@@ -5,12 +5,14 @@
 //! ```text
 //! message      a message in flight
 //! description  identifies a message without its id
+//! arrival      the message that arrives next
 //! index        finds the messages that carry a write
 //! connections  TCP connections that a partition stalls
 //! jobs         replication jobs that wait after an interruption
 //! broken_jobs  the state of those jobs
 //! ```
 
+pub(super) mod arrival;
 pub(super) mod broken_jobs;
 pub(super) mod connections;
 pub(super) mod description;

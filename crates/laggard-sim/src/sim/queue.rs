@@ -268,6 +268,11 @@ impl<T> EventQueue<T> {
         Some(self.first.at()).filter(|at| at.as_nanos() <= MAX_TIME)
     }
 
+    /// Returns the earliest event with its time.
+    pub(crate) fn peek(&self) -> Option<(SimTime, &T)> {
+        Some((self.next_at()?, self.get(self.first.slot())?))
+    }
+
     /// Removes the earliest event and returns it with its time.
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {

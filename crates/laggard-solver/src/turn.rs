@@ -3,42 +3,59 @@
 
 use laggard_run::check::run_history::RunHistory;
 use laggard_sim::{
-    ClientId, EventKind, Fact, KeyId, MessageId, NodeId, OperationId, WriteId,
+    ClientId, EventKind, Fact, KeyId, MessageId, NextArrival, NodeId, OperationId, SimTime,
+    WriteId,
     action::{Command, MessageFault},
     cache::{CacheCommand, CacheEvent, CacheEventKind, CacheFault, CacheMessageKind},
     protocol::MessageKind,
     scenario::TurnKind,
 };
 
+/// A turn that a game has passed.
+#[derive(Debug, Clone, Copy)]
+pub struct Turn {
+    /// The number of the game's steps before the event.
+    pub steps: u64,
+    /// The time of the event.
+    pub time: SimTime,
+    /// The event.
+    pub upcoming: UpcomingEvent,
+}
+
 /// The event that happens next unless the player intervenes.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct UpcomingEvent {
-    pub(super) kind: TurnKind,
-    pub(super) subject: TurnSubject,
+pub struct UpcomingEvent {
+    /// The kind of moment, by which the rules allow a move.
+    pub kind: TurnKind,
+    /// What is about to happen.
+    pub subject: TurnSubject,
     /// The message that arrives.
-    pub(super) message: Option<TurnMessage>,
+    pub message: Option<TurnMessage>,
 }
 
 /// A message that a move can hit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum TurnMessage {
+pub enum TurnMessage {
     /// A message between two replicas.
     Network(MessageId),
+    /// A message to or from the cache.
     Cache(CacheMessageName),
 }
 
 /// Identifies a message of the cache.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct CacheMessageName {
-    pub(super) kind: CacheMessageKind,
+pub struct CacheMessageName {
+    /// What the message is for.
+    pub kind: CacheMessageKind,
     /// The sender, or `None` for the watcher.
-    pub(super) client: Option<ClientId>,
-    pub(super) key: KeyId,
+    pub client: Option<ClientId>,
+    /// The key that it concerns.
+    pub key: KeyId,
 }
 
 impl TurnMessage {
     /// Returns the id of a message between two replicas.
-    pub(super) fn id(self) -> Option<MessageId> {
+    pub fn id(self) -> Option<MessageId> {
         match self {
             Self::Network(id) => Some(id),
             Self::Cache(_) => None,
@@ -46,7 +63,7 @@ impl TurnMessage {
     }
 
     /// Returns the command that applies `fault` to the message.
-    pub(super) fn command(self, fault: MessageFault) -> Command {
+    pub(crate) fn command(self, fault: MessageFault) -> Command {
         match self {
             Self::Network(id) => Command::Message { id, fault },
             Self::Cache(name) => Command::Cache(CacheCommand::Fault(CacheFault {
@@ -83,18 +100,27 @@ impl CacheMessageName {
 
 /// Identifies a turn, even in a run with other settings, where times and message ids differ.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum TurnSubject {
+pub enum TurnSubject {
     /// The index of a step of the script.
     Step(usize),
     /// A message reaches a replica.
     Arrival {
+        /// The sender.
         from: NodeId,
+        /// The receiver.
         to: NodeId,
+        /// What the message is for.
         kind: MessageKind,
+        /// The newest write that it carries, if any.
         carries: Option<WriteId>,
     },
     /// The request of a client reaches the primary.
-    Request { op: OperationId, to: NodeId },
+    Request {
+        /// The client's operation.
+        op: OperationId,
+        /// The primary.
+        to: NodeId,
+    },
     /// A message of the cache reaches the cache or the store.
     CacheArrival(CacheMessageName),
     /// A replica acts without a message.
@@ -102,11 +128,24 @@ pub(super) enum TurnSubject {
 }
 
 impl UpcomingEvent {
-    pub(super) fn of_script_step(step: usize) -> Self {
+    pub(crate) fn of_script_step(step: usize) -> Self {
         Self {
             kind: TurnKind::Story,
             subject: TurnSubject::Step(step),
             message: None,
+        }
+    }
+
+    pub(crate) fn of_arrival(message: &NextArrival) -> Self {
+        Self {
+            kind: TurnKind::Messages,
+            subject: TurnSubject::Arrival {
+                from: message.from,
+                to: message.to,
+                kind: message.kind,
+                carries: message.carries,
+            },
+            message: Some(TurnMessage::Network(message.id)),
         }
     }
 
@@ -124,7 +163,7 @@ impl UpcomingEvent {
 
     /// Returns the event that caused the facts of one step. Returns `None` for background work and
     /// for a message that does not arrive.
-    pub(super) fn of_facts<'a>(
+    pub(crate) fn of_facts<'a>(
         facts: impl Iterator<Item = &'a Fact>,
         history: &RunHistory,
     ) -> Option<Self> {

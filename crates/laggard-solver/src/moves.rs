@@ -1,4 +1,4 @@
-//! The moves of a level, and the commands that make them.
+//! The moves of a game, and the commands that make them.
 
 use std::sync::Arc;
 
@@ -8,30 +8,31 @@ use laggard_sim::{
         Command, HealTarget, MemberChange, MessageFault, NewReplica, NodeFault, PromotionMethod,
     },
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
-    scenario::{GameLevel, MoveKind, MoveRule},
+    scenario::{MoveKind, MoveRule},
 };
 
 use crate::turn::{CacheMessageName, TurnMessage};
 
-/// A move that the player can make, which is one of the level's rules applied to particular
+/// A move that the player can make, which is one of the rules applied to particular
 /// replicas.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GameMove {
-    /// The index in the level's rules.
-    pub(super) rule: usize,
+    /// The index in the rules.
+    pub rule: usize,
     /// The replica that the move affects. A cut also has `other_end`.
-    pub(super) replica: Option<NodeId>,
-    pub(super) other_end: Option<NodeId>,
+    pub replica: Option<NodeId>,
+    /// The other replica of a cut.
+    pub other_end: Option<NodeId>,
 }
 
 /// An overtaken message arrives this long after the one that overtakes it.
 const OVERTAKING_GAP: SimDuration = SimDuration::millis(1);
 
 impl GameMove {
-    /// All moves of a level, possible now or not.
-    pub(super) fn all(level: &GameLevel) -> Vec<Self> {
+    /// All moves that the rules allow, possible now or not.
+    pub(crate) fn all(rules: &[MoveRule]) -> Vec<Self> {
         let mut moves = Vec::new();
-        for (rule, MoveRule { kind, replicas, .. }) in level.rules.iter().enumerate() {
+        for (rule, MoveRule { kind, replicas, .. }) in rules.iter().enumerate() {
             let plain = Self {
                 rule,
                 replica: None,
@@ -62,7 +63,7 @@ impl GameMove {
 
     /// Returns the commands that make the move, or `None` if it is impossible now or would change
     /// nothing. `message` is the message that is about to arrive.
-    pub(super) fn commands(
+    pub(crate) fn commands(
         self,
         rule: &MoveRule,
         message: Option<TurnMessage>,
@@ -118,7 +119,7 @@ impl GameMove {
     }
 
     /// The command that ends the move. The move must be the last thing that the simulation did.
-    pub(super) fn ending(self, kind: MoveKind, simulation: &Simulation) -> Option<Command> {
+    pub(crate) fn ending(self, kind: MoveKind, simulation: &Simulation) -> Option<Command> {
         Some(match kind {
             MoveKind::Partition | MoveKind::Cut => {
                 Command::Heal(HealTarget::One(simulation.partitions().active().last()?.id))

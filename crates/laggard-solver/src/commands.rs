@@ -1,0 +1,171 @@
+//! Gives the commands of one run again in a game, in which answers may come later.
+//!
+//! ```text
+//! original       write ── OK ── 1 s ── read
+//! KeepsOrder     write ─────────────── timeout ── 1 s ── read
+//! KeepsTimes     write ─────────────── read ───── timeout
+//! ```
+
+use std::sync::Arc;
+
+use laggard_run::{
+    LoggedCommand, Timeline,
+    script::{DEFAULT_LIMIT, RunTarget},
+};
+use laggard_sim::{
+    OperationId, RunPosition, SimDuration, SimTime, action::Command, scenario::limits::MAX_STEPS,
+};
+
+/// What a command does if an answer that preceded it in the original run is late.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Pacing {
+    /// It waits for that answer, as the steps of a script do. All later commands move with it.
+    KeepsOrder,
+    /// It comes at its time, as the commands of a saved session do.
+    KeepsTimes,
+}
+
+/// A command of the original run.
+#[derive(Debug)]
+pub(crate) struct OriginalCommand {
+    pub(crate) logged: LoggedCommand,
+    /// The answers that came between the previous command and this one.
+    follows: Vec<OriginalAnswer>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct OriginalAnswer {
+    /// The index of the command that submitted the operation.
+    command: usize,
+    time: SimTime,
+}
+
+impl OriginalCommand {
+    /// Returns the commands of `run` up to its playhead, or `None` if some are forgotten or a
+    /// preset could not hold them.
+    pub(crate) fn all(run: &Timeline) -> Option<Arc<[Self]>> {
+        let log = &run.log()[..run.applied_commands()];
+        if run.pruned().is_some() || log.len() > MAX_STEPS {
+            return None;
+        }
+        let mut commands: Vec<Self> = log
+            .iter()
+            .map(|logged| Self {
+                logged: logged.clone(),
+                follows: Vec::new(),
+            })
+            .collect();
+        for (command, logged) in log.iter().enumerate() {
+            if matches!(logged.command, Command::Submit(_))
+                && let Some(end) = run.history().operation(logged.op)?.returned
+            {
+                let next = log.partition_point(|other| other.position.step < end.position.step);
+                if let Some(next) = commands.get_mut(next) {
+                    let time = end.time();
+                    next.follows.push(OriginalAnswer { command, time });
+                }
+            }
+        }
+        Some(commands.into())
+    }
+}
+
+/// What the next command needs.
+pub(crate) enum CommandPoll {
+    /// The game must advance towards this target.
+    Pending(RunTarget),
+    /// The command with this index has been given.
+    Given(usize),
+    /// The game has refused an operation, so it does not have the operations of the original.
+    Refused,
+    Finished,
+}
+
+/// How far a game has come in the commands of the original run.
+#[derive(Debug, Clone)]
+pub(crate) struct CommandRunner {
+    commands: Arc<[OriginalCommand]>,
+    pacing: Pacing,
+    /// For each command that was given, the id of the operation that it has submitted, if any.
+    given: Vec<OperationId>,
+    /// How much later than in the original the next command comes.
+    delay: SimDuration,
+    /// The time of the latest event, and the number of events at that time since the last command.
+    events: (SimTime, u64),
+}
+
+impl CommandRunner {
+    pub(crate) fn new(commands: Arc<[OriginalCommand]>, pacing: Pacing) -> Self {
+        Self {
+            commands,
+            pacing,
+            given: Vec::new(),
+            delay: SimDuration::ZERO,
+            events: (SimTime::ZERO, 0),
+        }
+    }
+
+    /// Returns true if a command has come later than in the original run.
+    pub(crate) fn has_waited(&self) -> bool {
+        self.delay > SimDuration::ZERO
+    }
+
+    /// Counts an event of the game, so that a command keeps its place within an instant.
+    pub(crate) fn count_event(&mut self, time: SimTime) {
+        self.events = (time, self.events_at(time) + 1);
+    }
+
+    fn events_at(&self, time: SimTime) -> u64 {
+        let (latest, count) = self.events;
+        if latest == time { count } else { 0 }
+    }
+
+    /// Gives the next command if it is due.
+    pub(crate) fn poll(&mut self, timeline: &mut Timeline) -> CommandPoll {
+        let index = self.given.len();
+        let commands = Arc::clone(&self.commands);
+        let Some(next) = commands.get(index) else {
+            return CommandPoll::Finished;
+        };
+        if let Some(target) = self.obstacle(next, timeline) {
+            return CommandPoll::Pending(target);
+        }
+        self.given.push(timeline.simulation().next_op());
+        self.events = (timeline.position().time, 0);
+        let logged = &next.logged;
+        // Any other command may have become impossible, such as the crash of a replica that is down.
+        match timeline.apply_in_place_of(logged.command.clone(), logged) {
+            Err(_) if matches!(logged.command, Command::Submit(_)) => CommandPoll::Refused,
+            _ => CommandPoll::Given(index),
+        }
+    }
+
+    /// Returns what must come before `next`, and adds late answers to the delay.
+    fn obstacle(&mut self, next: &OriginalCommand, timeline: &Timeline) -> Option<RunTarget> {
+        let now = timeline.position().time;
+        if self.pacing == Pacing::KeepsOrder {
+            for answer in &next.follows {
+                let op = self.given[answer.command];
+                let Some(operation) = timeline.history().operation(op) else {
+                    continue;
+                };
+                // A client without a timeout may never get its answer.
+                let deadline = operation.invoked.time() + DEFAULT_LIMIT;
+                let end = operation.returned.map_or(deadline, |end| end.time());
+                if operation.returned.is_none() && now < deadline {
+                    return Some(RunTarget::Operation { op, deadline });
+                }
+                self.delay = self.delay.max(end.since(answer.time));
+            }
+        }
+
+        let due = next.logged.position.time + self.delay;
+        if now < due {
+            // No step is beyond this position, so the game stops before the events of that instant.
+            return Some(RunTarget::Moment(RunPosition { step: 0, time: due }));
+        }
+        let has_event = timeline.next_at().is_some_and(|time| time <= now);
+        let events_before = next.logged.events_before.unwrap_or(u64::MAX);
+        (has_event && self.events_at(now) < events_before).then_some(RunTarget::Time(now))
+    }
+}
