@@ -13,8 +13,11 @@ use laggard_run::{
     script::{DEFAULT_LIMIT, RunTarget},
 };
 use laggard_sim::{
-    OperationId, RunPosition, SimDuration, SimTime, action::Command, scenario::limits::MAX_STEPS,
+    OperationId, OperationOutcome, RunPosition, SimDuration, SimTime, action::Command,
 };
+
+/// A run with more commands leaves a search time for only a few games.
+const MAX_COMMANDS: usize = 500;
 
 /// What a command does if an answer that preceded it in the original run is late.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,11 +44,11 @@ struct OriginalAnswer {
 }
 
 impl OriginalCommand {
-    /// Returns the commands of `run` up to its playhead, or `None` if some are forgotten or a
-    /// preset could not hold them.
+    /// Returns the commands of `run` up to its playhead, or `None` if some are forgotten or they
+    /// are too many.
     pub(crate) fn all(run: &Timeline) -> Option<Arc<[Self]>> {
         let log = &run.log()[..run.applied_commands()];
-        if run.pruned().is_some() || log.len() > MAX_STEPS {
+        if run.pruned().is_some() || log.len() > MAX_COMMANDS {
             return None;
         }
         let mut commands: Vec<Self> = log
@@ -90,6 +93,8 @@ pub(crate) struct CommandRunner {
     given: Vec<OperationId>,
     /// How much later than in the original the next command comes.
     delay: SimDuration,
+    /// True if a command has waited for an operation that then succeeded.
+    has_waited: bool,
     /// The time of the latest event, and the number of events at that time since the last command.
     events: (SimTime, u64),
 }
@@ -101,13 +106,15 @@ impl CommandRunner {
             pacing,
             given: Vec::new(),
             delay: SimDuration::ZERO,
+            has_waited: false,
             events: (SimTime::ZERO, 0),
         }
     }
 
-    /// Returns true if a command has come later than in the original run.
+    /// Returns true if a command would have overlapped a successful operation, had it not waited.
+    /// An operation that fails promises nothing, so it does not matter what overlaps it.
     pub(crate) fn has_waited(&self) -> bool {
-        self.delay > SimDuration::ZERO
+        self.has_waited
     }
 
     /// Counts an event of the game, so that a command keeps its place within an instant.
@@ -155,6 +162,11 @@ impl CommandRunner {
                 if operation.returned.is_none() && now < deadline {
                     return Some(RunTarget::Operation { op, deadline });
                 }
+                self.has_waited |= end > next.logged.position.time + self.delay
+                    && operation
+                        .answer
+                        .as_ref()
+                        .is_some_and(OperationOutcome::is_ok);
                 self.delay = self.delay.max(end.since(answer.time));
             }
         }

@@ -57,17 +57,15 @@ pub(crate) struct Losses {
     pub(crate) lets_repeats_arrive: bool,
     /// True if a repeat has been lost.
     pub(crate) has_lost_repeats: bool,
+    /// True if a lost repeat might have completed its operation, later than usual.
+    pub(crate) has_prevented_late_success: bool,
 }
 
 impl Losses {
     pub(crate) fn fate(&self, message: &NextArrival) -> Fate {
-        let is_resent = match message.kind {
-            MessageKind::Write | MessageKind::WriteAck => message.attempt > 0,
-            _ => false,
-        };
         let is_background = message.kind.is_gossip()
             || matches!(message.kind, MessageKind::Hint | MessageKind::HintAck);
-        if !is_resent && !is_background {
+        if !is_resent(message) && !is_background {
             return Fate::Open;
         }
         if self.lets_repeats_arrive || (is_background && !message.brings_data) {
@@ -91,9 +89,18 @@ impl Losses {
         self.lost.extend(Errand::of(message));
     }
 
+    pub(crate) fn record_lost_repeat(&mut self, message: &NextArrival) {
+        self.has_lost_repeats = true;
+        self.has_prevented_late_success |= is_resent(message);
+    }
+
     pub(crate) fn record_arrival(&mut self, message: &NextArrival) {
         if message.kind == MessageKind::WriteAck {
             self.acknowledged.extend(Errand::of(message));
         }
     }
+}
+
+fn is_resent(message: &NextArrival) -> bool {
+    matches!(message.kind, MessageKind::Write | MessageKind::WriteAck) && message.attempt > 0
 }

@@ -6,7 +6,7 @@
 //! |-|-|
 //! | losses | every combination of lost messages, in a leaderless cluster or of a cache |
 //! | faults | one partition or crash of each replica before each event, which outlasts a failover |
-//! | losses at fixed times | the losses again, if a late answer has delayed a command in them |
+//! | losses at fixed times | the losses again, if a late success has delayed a command in them |
 //!
 //! An anomaly is called impossible only if all of them have ended, and the run has no [`Gap`].
 
@@ -17,10 +17,7 @@ pub(crate) mod risk;
 use std::sync::Arc;
 
 use laggard_run::Timeline;
-use laggard_sim::{
-    action::{ClientOperation, Command},
-    scenario::{MoveKind, MoveRule, TurnKind},
-};
+use laggard_sim::scenario::{MoveKind, MoveRule, TurnKind};
 
 use self::{
     gap::Gap,
@@ -52,7 +49,7 @@ pub struct RiskSearch {
     answers: Vec<RiskAnswer>,
     /// Why there is no search, if there is none.
     refusal: Option<&'static str>,
-    /// The risks of which some game could not be judged.
+    /// The risks that some game has left in doubt.
     undecided: Vec<Risk>,
     /// The risks that the given run has already.
     present: Vec<Risk>,
@@ -65,7 +62,7 @@ pub struct RiskSearch {
     reserve: u64,
     /// The games of the attacks that have ended.
     games: u64,
-    /// True if a late answer has delayed a command in some game with losses.
+    /// True if a late success has delayed a command in some game with losses.
     has_waited: bool,
 }
 
@@ -103,15 +100,9 @@ impl RiskSearch {
         if self.gap == Some(Gap::RandomLoss) {
             return Err("No other runs were tried, because this network loses messages at random.");
         }
-        let operations: Vec<&ClientOperation> = (self.commands.iter())
-            .filter_map(|original| match &original.logged.command {
-                Command::Submit(operation) => Some(operation),
-                _ => None,
-            })
-            .collect();
         let risks = Risk::ALL.into_iter();
         self.answers = risks
-            .filter(|risk| risk.needs_no_more_than(&operations))
+            .filter(|risk| risk.fits(run))
             .map(RiskAnswer::searching)
             .collect();
         if self.answers.is_empty() {
@@ -221,6 +212,7 @@ impl RiskSearch {
             if !is_open(answer) {
                 return true;
             }
+            let is_in_doubt = risk == Risk::LostWrite && may_hide_overlapping_writes(game);
             match risk.occurs_in(&game.timeline) {
                 Some(true) => {
                     *answer = RiskAnswer::can(risk, game);
@@ -228,11 +220,11 @@ impl RiskSearch {
                         answer.text = "has happened in this run".into();
                     }
                 }
-                Some(false) => {}
+                Some(false) if !is_in_doubt => {}
                 // The checker does not judge this kind of data.
                 None if is_first => return false,
-                None if self.undecided.contains(&risk) => {}
-                None => self.undecided.push(risk),
+                _ if self.undecided.contains(&risk) => {}
+                _ => self.undecided.push(risk),
             }
             true
         });
@@ -274,4 +266,13 @@ const TOO_LONG: &str = "No other runs were tried, because this one is too long."
 
 fn is_open(answer: &RiskAnswer) -> bool {
     matches!(answer.finding, Finding::Searching)
+}
+
+/// Returns true if `game` has kept a resent write from succeeding late. It could then have overlapped
+/// the next write of its key, which would have replaced it unseen.
+fn may_hide_overlapping_writes(game: &GameRun) -> bool {
+    let operations = &game.timeline.history().operations;
+    let writes = || operations.iter().filter(|it| !it.act.is_read());
+    (game.losses.as_ref()).is_some_and(|losses| losses.has_prevented_late_success)
+        && writes().any(|one| writes().any(|other| other.key == one.key && other.op != one.op))
 }

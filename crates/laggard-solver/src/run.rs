@@ -50,7 +50,7 @@ pub struct GameRun {
     player: CommandSource,
     story: Story,
     /// If present, this decides which messages between replicas are turns.
-    losses: Option<Losses>,
+    pub(crate) losses: Option<Losses>,
     endings: Vec<MoveEnding>,
     /// All turns so far, whether or not a move was possible.
     passed: Vec<Turn>,
@@ -181,17 +181,13 @@ impl GameRun {
         &self.passed[self.passed.partition_point(|turn| turn.steps < since)..]
     }
 
-    /// Returns true if a late answer has delayed a command of the original run.
+    /// See [`CommandRunner::has_waited`].
     pub(crate) fn has_waited(&self) -> bool {
         match &self.story {
             Story::Script(_) => false,
             Story::Commands(runner) => runner.has_waited(),
             Story::Aftermath { has_waited, .. } => *has_waited,
         }
-    }
-
-    pub(crate) fn has_lost_repeats(&self) -> bool {
-        self.losses.as_ref().is_some_and(|it| it.has_lost_repeats)
     }
 
     /// Advances by one event, one script step, or a second without either. An event that is not a
@@ -417,7 +413,7 @@ impl GameRun {
             .apply(drop, self.player.clone())
             .expect("a message of a leaderless cluster can be dropped");
         if let Some(losses) = &mut self.losses {
-            losses.has_lost_repeats = true;
+            losses.record_lost_repeat(message);
         }
     }
 

@@ -120,6 +120,7 @@ fn condition_text(game: &GameRun) -> String {
     let Some(first) = game.moves.first() else {
         return "can happen, if this run goes on as it is".into();
     };
+    let has_repeats = game.losses.as_ref().is_some_and(|it| it.has_lost_repeats);
     let kind = game.rules.moves[first.game_move.rule].kind;
     let condition = match first.game_move.replica {
         Some(replica) => {
@@ -133,7 +134,7 @@ fn condition_text(game: &GameRun) -> String {
         }
         None => {
             let messages = pluralize(game.moves.len() as u64, "message");
-            match (game.moves.len(), game.has_lost_repeats()) {
+            match (game.moves.len(), has_repeats) {
                 (1, false) => format!("{messages} is lost"),
                 (1, true) => format!("{messages} and its repeats are lost"),
                 (_, false) => format!("{messages} are lost"),

@@ -2,10 +2,11 @@
 
 use laggard_run::{
     Timeline,
-    check::{AnomalyKind, Verdict},
+    check::{AnomalyKind, Verdict, run_history::RunOperation},
 };
-use laggard_sim::action::{
-    ClientOperation, Condition, HistoryModel, KeyOperation, SessionGuarantee,
+use laggard_sim::{
+    OperationOutcome,
+    action::{Condition, HistoryModel, SessionGuarantee},
 };
 
 /// Something that could go wrong with the operations of a run.
@@ -50,6 +51,22 @@ impl Risk {
         }
     }
 
+    /// Returns a sentence about the operations without which this risk gets no answer.
+    pub fn needs_text(self) -> &'static str {
+        match self {
+            Self::StaleRead => {
+                "A stale read needs a read that begins after a write has got its OK."
+            }
+            Self::ReadGoesBack => {
+                "A read that goes back needs a write, and two reads by one client."
+            }
+            Self::LostWrite => "A lost write needs a write.",
+            Self::NotLinearizable => {
+                "Linearizability needs a write of a plain value, and a read after its OK."
+            }
+        }
+    }
+
     /// Returns whether `run` has this anomaly up to its playhead, or `None` if the checker cannot
     /// tell.
     pub fn occurs_in(self, run: &Timeline) -> Option<bool> {
@@ -81,26 +98,39 @@ impl Risk {
         }
     }
 
-    /// Returns false if no system could show this anomaly with `operations`. "Cannot happen" would
-    /// then credit the system with what is only a lack of operations.
-    pub(super) fn needs_no_more_than(self, operations: &[&ClientOperation]) -> bool {
-        let is_read = |operation: &ClientOperation| operation.action == KeyOperation::Read;
-        let is_write_of =
-            |operation: &ClientOperation, key| operation.key == key && !is_read(operation);
-        let mut reads = operations.iter().enumerate().filter(|(_, it)| is_read(it));
+    /// Returns false if no system could show this anomaly with the operations of `run`. "Cannot
+    /// happen" would then credit the system with what is only a lack of operations.
+    pub(super) fn fits(self, run: &Timeline) -> bool {
+        let operations = &run.history().operations;
+        let reads = || operations.iter().filter(|it| it.act.is_read());
+        let writes = || operations.iter().filter(|it| !it.act.is_read());
+        let is_written = |key| writes().any(|write| write.key == key);
         match self {
-            Self::LostWrite => operations.iter().any(|operation| !is_read(operation)),
-            Self::StaleRead | Self::NotLinearizable => reads.any(|(index, read)| {
-                let mut earlier = operations[..index].iter();
-                earlier.any(|other| is_write_of(other, read.key))
+            Self::StaleRead => {
+                reads().any(|read| writes().any(|write| is_acknowledged_before(write, read)))
+            }
+            Self::ReadGoesBack => reads().any(|read| {
+                let is_earlier = |other: &RunOperation| {
+                    other.op < read.op && (other.key, other.client) == (read.key, read.client)
+                };
+                is_written(read.key) && reads().any(is_earlier)
             }),
-            Self::ReadGoesBack => reads.any(|(index, read)| {
-                let earlier = &operations[..index];
-                earlier.iter().any(|other| is_write_of(other, read.key))
-                    && earlier.iter().any(|other| {
-                        is_read(other) && (other.key, other.client) == (read.key, read.client)
+            Self::LostWrite => writes().next().is_some(),
+            Self::NotLinearizable => {
+                Self::StaleRead.fits(run)
+                    || reads().any(|read| {
+                        let others = operations.iter().filter(|other| other.key == read.key);
+                        is_written(read.key) && others.count() > 2
                     })
-            }),
+            }
         }
     }
+}
+
+fn is_acknowledged_before(write: &RunOperation, read: &RunOperation) -> bool {
+    write.key == read.key
+        && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+        && write
+            .returned
+            .is_some_and(|end| end.position.step <= read.invoked.position.step)
 }

@@ -67,7 +67,7 @@ fn random_story(seed: u64) -> String {
     ];
     let count = pick(draws, &[1, 2, 2]);
     for index in 1..=count {
-        let gap = pick(draws, &["10ms", "1s", "12s"]);
+        let gap = pick(draws, &["10ms", "250ms", "1s", "12s"]);
         let (by, at) = (pick(draws, &["ann", "ben"]), pick(draws, &["a", "b", "c"]));
         let mut step = format!("{{after: {gap}, ");
         let _ = if index < count && pick(draws, &[true, false]) {
@@ -94,7 +94,7 @@ fn a_read_can_be_stale_exactly_if_the_quorums_need_not_overlap() {
     let levels = (2..=5).flat_map(|n| (1..=n).flat_map(move |w| (1..=n).map(move |r| (n, w, r))));
     for (n, w, r) in sample(levels, 2) {
         let settings = format!("n: {n}, write: {w}, read: {r}");
-        let read = "{after: 10ms, read: {by: ben, key: x}}";
+        let read = "{read: {by: ann, at: b, key: x}}";
         let run = play(&preset(n, &settings, &[WRITE, read])).timeline;
         match finding(&run, Risk::StaleRead) {
             Finding::Can(_) => assert!(r + w <= n, "{settings}: a stale read was found"),
@@ -123,7 +123,22 @@ fn repeated<'a>(original: &Timeline, log: impl Iterator<Item = &'a LoggedCommand
     run
 }
 
-fn check_bad_run(bad: &BadRun, risk: Risk, story: &str) {
+/// Moves each operation of `log` back to its time in `calm`, together with the faults that follow it.
+fn at_times_of(calm: &Timeline, log: &[LoggedCommand]) -> Vec<LoggedCommand> {
+    let mut operations = calm.log().iter();
+    let mut delay = SimDuration::ZERO;
+    let mut log = log.to_vec();
+    for logged in &mut log {
+        if logged.cause != CommandSource::Program {
+            let original = operations.next().expect("the same operations");
+            delay = logged.position.time.since(original.position.time);
+        }
+        logged.position.time = SimTime(logged.position.time.as_nanos() - delay.as_nanos());
+    }
+    log
+}
+
+fn check_bad_run(bad: &BadRun, risk: Risk, calm: &Timeline) {
     let saved = encode_session(&bad.timeline).expect("a bad run can be saved");
     assert_eq!(
         risk.occurs_in(&play(&saved).timeline),
@@ -140,11 +155,13 @@ fn check_bad_run(bad: &BadRun, risk: Risk, story: &str) {
         1
     };
     for spared in added.take(needed) {
-        let run = repeated(&bad.timeline, log.iter().filter(|other| *other != spared));
-        assert_eq!(
-            risk.occurs_in(&run),
-            Some(false),
-            "{risk:?} needs no {spared:?}\n{story}\n{saved}"
+        let rest: Vec<_> = log.iter().filter(|it| *it != spared).cloned().collect();
+        let recurs =
+            |log: &[LoggedCommand]| risk.occurs_in(&repeated(calm, log.iter())) != Some(false);
+        // The loss may be needed only because it delays the later operations.
+        assert!(
+            !recurs(&rest) || !recurs(&at_times_of(calm, &rest)),
+            "{risk:?} needs no {spared:?}\n{saved}"
         );
     }
 }
@@ -189,7 +206,7 @@ fn an_offered_run_needs_each_of_its_losses_and_no_random_loss_refutes_cannot() {
             match answer.finding {
                 Finding::Can(bad) => {
                     possible += 1;
-                    check_bad_run(&bad, answer.risk, &story);
+                    check_bad_run(&bad, answer.risk, &calm);
                 }
                 Finding::Cannot => ruled_out.push(answer.risk),
                 Finding::NotFound => {}
@@ -235,7 +252,7 @@ fn the_answers_do_not_depend_on_the_slices() {
 fn with_a_bug_in_quorums_or_read_repair_what_cannot_happen_can() {
     use laggard_sim::injected_bug::InjectedBug::{CountsOneAckForAll, RepairsUnstored};
 
-    let read_at_b = "{after: 1s, read: {by: ben, key: x}}";
+    let read_at_a = "{after: 1s, read: {by: ben, at: a, key: x}}";
     let read_at_c = "{after: 1s, read: {by: ben, at: c, key: x}}";
     for (bug, risk, settings, steps) in [
         (
@@ -248,7 +265,7 @@ fn with_a_bug_in_quorums_or_read_repair_what_cannot_happen_can() {
             RepairsUnstored,
             Risk::ReadGoesBack,
             "write: 2, read: 2, read_repair: blocking",
-            &[WRITE, read_at_b, read_at_c],
+            &[WRITE, read_at_a, read_at_c],
         ),
     ] {
         let sound = play(&preset(3, settings, steps)).timeline;
