@@ -37,6 +37,21 @@ def script(trial: Trial) -> str:
     return preset(trial, CLUSTER, steps)
 
 
+def calm_quorums(trial: Trial, replicas: int, operations: int) -> str:
+    """Returns a run without an anomaly, in which writes and reads at QUORUM take turns."""
+    names = "abcde"[:replicas]
+    settings = (
+        f"cluster:\n  replicas: [{', '.join(names)}]\n"
+        f"  replication: {{leaderless: {{n: {replicas}, write: quorum, read: quorum}}}}\n"
+        "network: {latency: 100ms}"
+    )
+    steps = []
+    for number in range(operations):
+        kind, value = ("read", "") if number % 2 else ("write", f", value: v{number}")
+        steps.append(f"{{after: 1s, {kind}: {{at: {names[number % replicas]}, key: x{value}}}}}")
+    return preset(trial, settings, steps)
+
+
 def wrong_field(trial: Trial) -> str:
     """Returns a script that has `client` for `by` in every step."""
     rng = trial.rng()

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import browser
 import inputs
-from measuring import Cost, Job, Trial, last_output, read, run, total
+from measuring import Cost, Failure, Job, Trial, last_output, read, run, total
 from screen import opened
 from server import Request, serve
 
@@ -57,11 +57,26 @@ def crash_under_load(system: str, dimension: str) -> Job:
     return simulate(lambda trial: inputs.crash_under_load(trial, system, **{dimension: trial.size}))
 
 
-def why_each_preset(trial: Trial) -> Cost:
-    """Names the presets instead of passing their files, so that each binary reads its own."""
+def preset_names(trial: Trial) -> list[str]:
+    """A job names the presets instead of passing their files, so that each binary reads its own."""
     run(trial, ["list"], "quorum")
-    names = re.findall(r"^  (\S+)", last_output(trial), re.MULTILINE)
-    return total(run(trial, ["why", name], r"\w") for name in names)
+    return re.findall(r"^  (\S+)", last_output(trial), re.MULTILINE)
+
+
+def why_each_preset(trial: Trial) -> Cost:
+    return total(run(trial, ["why", name], r"\w") for name in preset_names(trial))
+
+
+def slowest_risk_search(trial: Trial) -> Cost:
+    """Returns the cost of the slowest `why` that says what could go wrong in a built-in preset."""
+    costs = []
+    for name in preset_names(trial):
+        cost = run(trial, ["why", name], r"\w")
+        if "With the same operations" in last_output(trial):
+            costs.append(cost)
+    if not costs:
+        raise Failure("no preset was searched")
+    return max(costs, key=lambda cost: cost.seconds)
 
 
 def check_folder(trial: Trial) -> Cost:

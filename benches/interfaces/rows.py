@@ -51,6 +51,11 @@ def workload(name: str, operations: int, line: str, shows: str) -> Row:
     return Row(name, operations, "operations", command(line, shows, inputs.workload))
 
 
+def risks(stale_read: str, replicas: int, operations: int) -> Job:
+    preset = partial(inputs.calm_quorums, replicas=replicas, operations=operations)
+    return command("why input.yaml", f"stale read +{stale_read}", preset)
+
+
 def runs() -> list[Row]:
     cut_off = command("run input.yaml", "are in flight", inputs.slow_network, statuses=(3,))
     return [
@@ -94,6 +99,10 @@ def analyses() -> list[Row]:
         workload("why, workload", 1000, "why input.yaml", "--set"),
         Row("why, seeds", 20, "seeds", command(fixes, "--set")),
         fixed("why, every built-in preset", jobs.why_each_preset),
+        fixed("why, risks of 4 operations on 3 replicas", risks("cannot happen", 3, 4)),
+        fixed("why, risks of 2 operations on 5 replicas", risks("cannot happen", 5, 2)),
+        fixed("why, risks of 40 operations on 5 replicas", risks("not found in", 5, 40)),
+        fixed("why, risks of the slowest built-in preset", jobs.slowest_risk_search),
         Row("find", 500, "runs", command(find, "Not found in", statuses=(1,))),
         Row("sweep, text", 300, "seeds", command(sweep + "text", "all")),
         Row("sweep, csv", 300, "seeds", command(sweep + "csv", "stale_reads")),

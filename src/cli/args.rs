@@ -7,7 +7,10 @@ mod play;
 
 use std::{net::SocketAddr, num::NonZeroUsize, path::PathBuf};
 
-use clap::ValueEnum;
+use clap::{
+    ValueEnum,
+    builder::{PossibleValuesParser, TypedValueParser},
+};
 
 #[cfg(feature = "native")]
 pub(super) use self::output::OutputFileArg;
@@ -19,6 +22,7 @@ pub(super) use self::{
 };
 use laggard_report::Verbosity;
 use laggard_screen::tui::state::{Motion, Toggle, View};
+use laggard_solver::Risk;
 
 use super::edition;
 
@@ -227,6 +231,9 @@ pub(super) struct WhyArgs {
     /// Try every change that the system supports, and list each with its result
     #[arg(long)]
     pub(super) all: bool,
+    /// Print a preset in which the same operations meet faults that cause this anomaly
+    #[arg(long, value_name = "ANOMALY", value_parser = risk_parser(), conflicts_with_all = ["what", "all", "format", "program"])]
+    pub(super) bad_run: Option<Risk>,
     #[command(flatten)]
     pub(super) output: OutputArgs,
     #[command(flatten)]
@@ -235,6 +242,13 @@ pub(super) struct WhyArgs {
     pub(super) story: StoryArg,
     #[command(flatten)]
     pub(super) work: WorkArg,
+}
+
+fn risk_parser() -> impl TypedValueParser<Value = Risk> {
+    PossibleValuesParser::new(Risk::ALL.map(Risk::word)).map(|word| {
+        let risk = Risk::ALL.into_iter().find(|risk| risk.word() == word);
+        risk.expect("the parser accepts only these words")
+    })
 }
 
 #[derive(Debug, clap::Args)]

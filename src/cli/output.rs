@@ -25,7 +25,6 @@ pub(super) enum FileError {
     Write { path: PathBuf, source: io::Error },
     #[error("{} may be a preset or a program, and this result is neither\nhelp: choose another name for the output", quoted(&.0.to_string_lossy()))]
     OtherKind(PathBuf),
-    #[cfg(feature = "native")]
     #[error("the file {} already exists\nhelp: {help}", quoted(&.path.to_string_lossy()))]
     Exists { path: PathBuf, help: &'static str },
 }
@@ -158,6 +157,17 @@ pub(super) fn write_file(path: &Path, text: &str, mode: WriteMode) -> Result<(),
     write_whole_file(path, text, mode).map_err(|source| FileError::Write {
         path: path.to_owned(),
         source,
+    })
+}
+
+/// Writes a file that must not exist yet. If it does, the error ends with `help`.
+pub(super) fn create_file(path: &Path, text: &str, help: &'static str) -> Result<(), FileError> {
+    write_whole_file(path, text, WriteMode::New).map_err(|source| {
+        let path = path.to_owned();
+        match source.kind() {
+            io::ErrorKind::AlreadyExists => FileError::Exists { path, help },
+            _ => FileError::Write { path, source },
+        }
     })
 }
 

@@ -1,5 +1,6 @@
 //! `laggard why PRESET WHAT` explains a stale replica, a read or a write. Without `WHAT`, it
-//! explains the worst problem of the run, and leaves the details out.
+//! explains the worst problem of the run, and leaves the details out. If there is none, it says what
+//! could go wrong, and `--bad-run` prints such a run.
 
 use std::sync::Arc;
 
@@ -7,38 +8,46 @@ use laggard_explain::stage::{self, is_stage};
 use laggard_export::json_line;
 use laggard_report::{FixScope, WhyAnswer, WhyError, WhyJson};
 use laggard_run::{Outcome, Timeline, is_cut_off};
+use laggard_session::encode_session;
 use laggard_sim::{Seed, SimTime, scenario::Scenario};
+use laggard_solver::{Finding, Risk, RiskSearch};
 use laggard_support::{
     shell::{set_options, shell_quote, with_program_option},
     text::pluralize,
 };
 
 use super::{
-    args::{ReportFormat, RunArgs, WhyArgs},
+    args::{ReportFormat, RunArgs, SeedArg, SetArg, WhyArgs, WorkArg},
     error::{CliResult, OnlyForText, exit_code},
     input::{load_story, parse_time},
     long_run::{WAY_ON, with_delayed_message},
-    output::{print_error, print_result},
+    output::{create_file, print_error, print_result},
 };
+
+/// The search has no run with the anomaly that `--bad-run` names.
+#[derive(Debug, thiserror::Error)]
+#[error("there is no such run\n{0}")]
+struct NoBadRun(String);
 
 /// Returns the command that explains the worst problem of the run with these arguments.
 pub(super) fn command(args: &RunArgs) -> String {
+    let mut words = command_words(&args.preset, &args.set, &args.seed, args.work);
+    words.extend(args.story.name.iter().map(|name| format!("--story {name}")));
+    with_program_option(&words.join(" "), args.program.path())
+}
+
+fn command_words(preset: &str, set: &SetArg, seed: &SeedArg, work: WorkArg) -> Vec<String> {
     let mut words = vec!["laggard why".to_owned()];
-    words.push(match args.preset.as_str() {
+    words.push(match preset {
         "-" => "-".to_owned(),
         preset => shell_quote(preset),
     });
-    if !args.set.values.is_empty() {
-        words.push(set_options(&args.set.values));
+    if !set.values.is_empty() {
+        words.push(set_options(&set.values));
     }
-    words.extend(args.seed.value.map(|seed| format!("--seed {seed}")));
-    words.extend(
-        args.work
-            .no_work_limit
-            .then(|| "--no-work-limit".to_owned()),
-    );
-    words.extend(args.story.name.iter().map(|name| format!("--story {name}")));
-    with_program_option(&words.join(" "), args.program.path())
+    words.extend(seed.value.map(|seed| format!("--seed {seed}")));
+    words.extend(work.no_work_limit.then(|| "--no-work-limit".to_owned()));
+    words
 }
 
 impl WhyArgs {
@@ -55,6 +64,13 @@ impl WhyArgs {
         }
     }
 
+    /// Returns the command that asks about the same moment of the same run, if it has no program.
+    fn command(&self) -> String {
+        let mut words = command_words(&self.preset, &self.set, &self.seed, self.work);
+        words.extend(self.at.iter().map(|at| format!("--at {}", shell_quote(at))));
+        words.join(" ")
+    }
+
     fn load(&self) -> CliResult<(Arc<Scenario>, Seed)> {
         let scenario = self
             .program
@@ -65,7 +81,6 @@ impl WhyArgs {
     }
 
     /// Plays the preset, and returns its run at the moment of the question.
-    #[cfg(feature = "native")]
     pub(super) fn play(&self) -> CliResult<Timeline> {
         let (scenario, seed) = self.load()?;
         Ok(self.play_loaded(&scenario, seed)?.0)
@@ -125,7 +140,35 @@ fn has_future_event_at(timeline: &Timeline, time: SimTime) -> bool {
 }
 
 pub(super) fn why(args: &WhyArgs) -> CliResult {
-    args.output.write(|format| print_answer(args, format))
+    match args.bad_run {
+        Some(risk) => write_bad_run(args, risk),
+        None => args.output.write(|format| print_answer(args, format)),
+    }
+}
+
+fn write_bad_run(args: &WhyArgs, risk: Risk) -> CliResult {
+    let preset = bad_run_preset(args, risk)?;
+    let Some(path) = args.output.file.path() else {
+        return print_result(&preset);
+    };
+    create_file(path, &preset, "choose another name after -o")?;
+    Ok(0)
+}
+
+fn bad_run_preset(args: &WhyArgs, risk: Risk) -> CliResult<String> {
+    let search = RiskSearch::new(&args.play()?);
+    let is_searched = !search.report().answers.is_empty();
+    let report = args.work.limit_explanation(|| search.only(risk).finish());
+    let name = risk.name();
+    let reason = match report.answers.first() {
+        Some(answer) => match &answer.finding {
+            Finding::Can(bad_run) => return Ok(encode_session(&bad_run.timeline)?),
+            _ => format!("{name}: {}", answer.text),
+        },
+        None if is_searched => format!("{name}: not searched for these operations"),
+        None => report.closing,
+    };
+    Err(NoBadRun(reason).into())
 }
 
 fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
@@ -169,11 +212,16 @@ fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
             ));
         }
         answer.lasting = None;
+    } else {
+        // The search gets a limit of its own, so that `--bad-run` finds what this answer offers.
+        args.work
+            .limit_explanation(|| answer.search_risks(&timeline, &args.command()));
     }
     if format == ReportFormat::Json {
         let sentences = answer.sentences();
         let json = WhyJson::new(what, &timeline, &answer.findings, &sentences)
             .with_cause(answer.explanation.cause.as_ref())
+            .with_risks(answer.risks())
             .with_calls(&answer.explanation.calls, &timeline.simulation().names());
         print_result(&json_line(&json))?;
     } else {

@@ -3,6 +3,7 @@
 mod answer;
 mod json;
 mod question;
+mod risks;
 mod text;
 
 use laggard_preset::problem::quoted;
@@ -34,8 +35,9 @@ pub enum FixScope {
     All,
 }
 
-/// Returns what `laggard why PRESET WHAT` prints at the playhead of `timeline`. For a read or a lost write, it
-/// also rewinds `timeline` to that moment.
+/// Returns what `laggard why PRESET WHAT` prints at the playhead of `timeline`, without
+/// [what could go wrong](WhyAnswer::search_risks). For a read or a lost write, it also rewinds
+/// `timeline` to that moment.
 ///
 /// # Errors
 ///

@@ -1,17 +1,17 @@
 //! `laggard new`: writes a first lesson or the template of a replica to a file, for the user to edit.
 
-use std::{io::ErrorKind, path::Path};
+use std::path::Path;
 
 use laggard_program::{TEMPLATE, is_python_file};
 use laggard_screen::presets::LAB_STAGES;
 use laggard_support::{
-    files::{WriteMode, YAML_EXTENSIONS, has_extension, write_whole_file},
+    files::{YAML_EXTENSIONS, has_extension},
     shell::{shell_quote, with_program_option},
 };
 
 use crate::cli::{
     error::CliResult,
-    output::{FileError, print, print_result},
+    output::{FileError, create_file, print, print_result},
 };
 
 /// A short but complete lesson. Its comments say where to change it.
@@ -58,15 +58,9 @@ fn new_lesson(name: &str) -> CliResult {
 }
 
 fn create(name: &str, text: &str) -> Result<(), FileError> {
-    let path = Path::new(name);
-    write_whole_file(path, text, WriteMode::New).map_err(|source| {
-        let path = path.to_owned();
-        match source.kind() {
-            ErrorKind::AlreadyExists => FileError::Exists {
-                path,
-                help: "`laggard new NAME` writes to another file",
-            },
-            _ => FileError::Write { path, source },
-        }
-    })
+    create_file(
+        Path::new(name),
+        text,
+        "`laggard new NAME` writes to another file",
+    )
 }

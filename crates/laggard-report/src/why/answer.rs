@@ -4,15 +4,17 @@ use laggard_explain::{
     Explanation, Narrator,
     calls::{CallQuestion, CallSearch},
     cause::{Cause, CauseDepth},
-    diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject},
+    diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
     fixes::{FixReport, SearchState},
     stage::StageResult,
 };
 use laggard_run::Timeline;
+use laggard_solver::{RiskAnswer, RiskSearch};
 
 use super::{
     FixScope, WhyError,
     question::{Detail, parse_question},
+    risks::Risks,
 };
 
 /// The answer to a question, with the results of its experiments.
@@ -32,6 +34,8 @@ pub struct WhyAnswer {
     pub lasting: Option<String>,
     /// What stands in place of the fixes, if the search has found nothing to try them on.
     pub(super) no_fix: Option<&'static str>,
+    /// What could have gone wrong, if that was searched.
+    pub(super) risks: Option<Risks>,
 }
 
 impl WhyAnswer {
@@ -93,6 +97,7 @@ impl WhyAnswer {
             fitting_model,
             lasting: question.lasting,
             no_fix: is_untried.then_some(FixReport::NO_FIX),
+            risks: None,
         })
     }
 
@@ -132,12 +137,42 @@ impl WhyAnswer {
             fitting_model: None,
             lasting: None,
             no_fix: None,
+            risks: None,
         })
     }
 
     /// Returns true if the question was about the worst problem, and the run has none.
     pub fn finds_nothing(&self) -> bool {
         self.is_brief && self.explanation.subject.is_none() && self.opening.is_empty()
+    }
+
+    /// Adds what could have gone wrong with the operations of `timeline`, if the question named no
+    /// subject and nothing did go wrong. `command` has asked the question, and the answer extends it
+    /// to one that saves a bad run.
+    pub fn search_risks(&mut self, timeline: &Timeline, command: &str) {
+        let has_failed = timeline.simulation().program_failure().is_some();
+        if (self.finds_nothing() || self.finds_only_lag()) && !has_failed {
+            self.risks = Some(Risks {
+                report: RiskSearch::new(timeline).finish(),
+                command: command.to_owned(),
+            });
+        }
+    }
+
+    /// Returns the answers of [`Self::search_risks`].
+    pub fn risks(&self) -> &[RiskAnswer] {
+        self.risks.as_ref().map_or(&[], |it| &it.report.answers)
+    }
+
+    /// Returns true if the worst problem is a replica that catches up by itself, and does no harm.
+    fn finds_only_lag(&self) -> bool {
+        self.is_brief
+            && matches!(
+                self.explanation.subject,
+                Some(DiagnosisSubject::Replica(..))
+            )
+            && matches!(self.findings.repair, Some(RepairPlan::ByItself(_)))
+            && self.findings.repair_effect.is_none()
     }
 
     /// Returns the kind of the anomaly that is explained, if the subject is one.
@@ -155,6 +190,7 @@ impl WhyAnswer {
         sentences.extend_from_slice(&self.explanation.lines);
         sentences.extend(self.no_fix.map(str::to_owned));
         sentences.extend(self.lasting.iter().chain(&self.fitting_model).cloned());
+        sentences.extend(self.risks.iter().flat_map(Risks::sentences));
         sentences
     }
 }

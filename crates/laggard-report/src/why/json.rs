@@ -17,6 +17,7 @@ use laggard_sim::{
     action::{Command, OperationKind},
     cache::CacheCommand,
 };
+use laggard_solver::{Finding, RiskAnswer};
 use serde::Serialize;
 
 use call::CallJson;
@@ -46,6 +47,36 @@ pub struct WhyJson<'a> {
     remedy_counts: &'a [CountChange],
     /// The fixes. Those that add no anomaly come first, and those that need luck last.
     fixes: Vec<FixJson<'a>>,
+    /// What could go wrong with the same operations. The list is empty if nothing was searched.
+    risks: Vec<RiskJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct RiskJson<'a> {
+    /// The anomaly, as an argument for `--bad-run`.
+    risk: &'static str,
+    /// One of `can`, `cannot` and `not_found`.
+    answer: &'static str,
+    /// The answer in words, which say what was tried.
+    text: &'a str,
+    /// The number of faults that the bad run adds, or `null` if there is no bad run.
+    faults: Option<usize>,
+}
+
+impl<'a> RiskJson<'a> {
+    fn new(found: &'a RiskAnswer) -> Self {
+        let (answer, faults) = match &found.finding {
+            Finding::Can(bad_run) => ("can", Some(bad_run.moves)),
+            Finding::Cannot => ("cannot", None),
+            Finding::NotFound | Finding::Searching => ("not_found", None),
+        };
+        Self {
+            risk: found.risk.word(),
+            answer,
+            text: &found.text,
+            faults,
+        }
+    }
 }
 
 #[derive(Serialize)]
@@ -99,6 +130,12 @@ impl<'a> WhyJson<'a> {
         self
     }
 
+    #[must_use]
+    pub fn with_risks(mut self, answers: &'a [RiskAnswer]) -> Self {
+        self.risks = answers.iter().map(RiskJson::new).collect();
+        self
+    }
+
     pub fn new(
         about: &'a str,
         timeline: &Timeline,
@@ -118,6 +155,7 @@ impl<'a> WhyJson<'a> {
                 .as_ref()
                 .map_or(&[], |effect| effect.counts()),
             fixes: findings.fixes.named.iter().map(FixJson::new).collect(),
+            risks: Vec::new(),
         }
     }
 }

@@ -126,6 +126,9 @@ impl WhyAnswer {
         if let Some(paragraph) = &self.fitting_model {
             let _ = writeln!(text, "\n{}", wrap(paragraph, WIDTH).join("\n"));
         }
+        if let Some(risks) = &self.risks {
+            text += &risks.text(WIDTH);
+        }
         text + &caveat
     }
 

@@ -4,6 +4,7 @@
 mod case;
 mod marks;
 mod output;
+mod risks;
 mod stand_ins;
 
 use std::{
@@ -64,7 +65,8 @@ fn check(case: &Case) -> Result<(), Failed> {
 
     case.check_height(&run)?;
 
-    let output = output::of(case, run);
+    let risks = risks::check(case, &run)?;
+    let output = output::of(case, run) + &risks;
     case.check_words(&output)?;
     compare_with_stored(&case.name, &output);
     Ok(())

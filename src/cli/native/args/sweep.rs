@@ -37,7 +37,10 @@ pub(crate) struct SeedsArg {
 }
 
 #[derive(Debug, clap::Args)]
-#[command(mut_arg("threads", |threads| threads.requires("seeds")))]
+#[command(
+    mut_arg("threads", |threads| threads.requires("seeds")),
+    mut_arg("seeds", |seeds| seeds.conflicts_with("bad_run"))
+)]
 pub(crate) struct WhySeedsArgs {
     #[command(flatten)]
     pub(in crate::cli) question: WhyArgs,

@@ -1,0 +1,12 @@
+# can happen: stale-read
+title: With N = 5, W = 1 and R = 4, a read after the write can be stale
+cluster:
+  replicas: [a, b, c, d, e]
+  replication: {leaderless: {n: 5, write: 1, read: 4}}
+network: {latency: 100ms}
+clients: [{name: ann, at: a}, {name: ben, at: e}]
+data: {x: old}
+script:
+  - write: {by: ann, key: x, value: new}
+  - {after: 1s, read: {by: ben, key: x}}
+expect: [{stale_reads: 0}, {lost_writes: 0}]

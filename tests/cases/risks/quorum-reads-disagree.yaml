@@ -1,0 +1,14 @@
+# can happen: not-linearizable
+# cannot happen: stale-read
+title: Quorums alone are not linearizable, although no read is stale
+cluster:
+  replicas: [a, b, c]
+  replication: {leaderless: {n: 3, write: 2, read: 2}}
+network: {latency: 100ms}
+clients: [{name: ann, at: a}, {name: ben, at: c}, {name: cleo, at: a}]
+data: {x: old}
+script:
+  - write: {by: ann, key: x, value: new}
+  - {after: 1s, read: {by: cleo, key: x}}
+  - {after: 1s, read: {by: ben, key: x}}
+expect: [{stale_reads: 0}, {lost_writes: 0}]
