@@ -168,7 +168,7 @@ def laggard_answer(output):
 
 
 def laggard_counterexample(output):
-    return f"a counterexample with {output.count(' drop: ')} lost messages"
+    return f"a counterexample with {output.count('do: drop')} lost messages"
 
 
 def compare(laggard, folder):
