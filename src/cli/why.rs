@@ -159,13 +159,12 @@ fn bad_run_preset(args: &WhyArgs, risk: Risk) -> CliResult<String> {
     let search = RiskSearch::new(&args.play()?);
     let is_searched = !search.report().answers.is_empty();
     let report = args.work.limit_explanation(|| search.only(risk).finish());
-    let name = risk.name();
     let reason = match report.answers.first() {
         Some(answer) => match &answer.finding {
             Finding::Can(bad_run) => return Ok(encode_session(&bad_run.timeline)?),
-            _ => format!("{name}: {}", answer.text),
+            _ => format!("{}: {}", risk.name(), answer.text),
         },
-        None if is_searched => format!("{name}: not searched for these operations"),
+        None if is_searched => risk.needs_text().to_owned(),
         None => report.closing,
     };
     Err(NoBadRun(reason).into())
