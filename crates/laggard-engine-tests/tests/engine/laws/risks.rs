@@ -56,8 +56,15 @@ fn random_story(seed: u64) -> String {
     ];
     let draws = &mut Seed(seed).stream(RandomPurpose::Workload, [0, 0]);
     let repair = REPAIRS[usize::try_from(seed % 8).expect("a small number")];
-    let (write, read) = pick(draws, &[(2, 2), (2, 2), (3, 1), (1, 3), (2, 1), (3, 3)]);
-    let read_repair = pick(draws, &["off", "async", "blocking", "blocking"]);
+    if seed.is_multiple_of(3) {
+        // This read can go back, but only after several losses, and not after one partition.
+        let reads =
+            ["a", "c"].map(|at| format!("{{after: 700ms, read: {{by: ben, at: {at}, key: x}}}}"));
+        let settings = format!("write: 2, read: 2, {repair}");
+        return preset(3, &settings, &[WRITE, &reads[0], &reads[1]]);
+    }
+    let (write, read) = pick(draws, &[(2, 2), (2, 2), (2, 2), (3, 1), (1, 3), (1, 2)]);
+    let read_repair = pick(draws, &["off", "async", "blocking"]);
     let settings =
         format!("n: 3, write: {write}, read: {read}, read_repair: {read_repair}, {repair}");
 
@@ -65,12 +72,14 @@ fn random_story(seed: u64) -> String {
         pick(draws, &["{pause: 1ms}", "{pause: 9s}"]).to_owned(),
         WRITE.to_owned(),
     ];
-    let count = pick(draws, &[1, 2, 2]);
+    let count = pick(draws, &[1, 2, 2, 2]);
     for index in 1..=count {
+        // The last read is the one that may be stale, so it is not at the first write's replica.
+        let places = &["a", "b", "c"][usize::from(index == count)..];
         let gap = pick(draws, &["10ms", "250ms", "1s", "12s"]);
-        let (by, at) = (pick(draws, &["ann", "ben"]), pick(draws, &["a", "b", "c"]));
+        let (by, at) = (pick(draws, &["ann", "ben"]), pick(draws, places));
         let mut step = format!("{{after: {gap}, ");
-        let _ = if index < count && pick(draws, &[true, false]) {
+        let _ = if index < count && pick(draws, &[true, false, false]) {
             write!(
                 step,
                 "write: {{by: {by}, at: {at}, key: x, value: newer}}}}"
@@ -173,8 +182,8 @@ fn lossy_runs<'a>(story: &str, calm: &'a Timeline) -> impl Iterator<Item = Timel
         let network = format!("network: {{loss: {percent}%, ");
         Arc::new(scenario(&story.replace("network: {", &network)))
     };
-    let scenarios: [Arc<Scenario>; 3] = [20, 45, 75].map(lossy);
-    (0..150).zip((0..3).cycle()).map(move |(seed, index)| {
+    let scenarios: [Arc<Scenario>; 3] = [30, 45, 70].map(lossy);
+    (0..600).zip((0..3).cycle()).map(move |(seed, index)| {
         let scenario = &scenarios[index];
         let mut run = if seed % 2 == 0 {
             laggard_run::run(scenario, Seed(seed)).timeline
