@@ -40,7 +40,7 @@ script:
   - say: Two replicas acknowledged the write, and two answered Bob. These groups overlap in London. They must overlap if R + W > N (2 + 2 > 3).
     claim: {all: [{read: last, returns: 150}, {replica: lon, key: balance, holds: 150}, {replica: nyc, key: balance, holds: 100}]}
   - read: {by: carol, key: balance}
-  - say: Carol now reads at QUORUM too. New York still answers 100, but London's 150 is newer, so she gets 150.
+  - say: Carol now reads at QUORUM too, and gets London's newer 150, not New York's 100. Will she always? Press r, then type :can a read go back.
     claim: {all: [{read: last, returns: 150}, {replica: nyc, key: balance, holds: 100}]}
   - pause: 2s
   - isolate: nyc

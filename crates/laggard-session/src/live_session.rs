@@ -31,6 +31,7 @@ mod replay;
 mod reported_read;
 pub(crate) mod request;
 mod restart;
+mod risks;
 mod snapshots;
 mod stage;
 mod state;
@@ -127,12 +128,13 @@ impl LiveSession {
         if self.replay.is_none() {
             self.update_diagnosis_inputs();
             self.diagnoses.advance(&self.timeline, self.clock());
+            self.advance_risk_search();
         }
     }
 
     /// Returns true if [`Self::advance_diagnoses`] has work left.
     pub(crate) fn is_diagnosing(&self) -> bool {
-        !self.diagnoses.are_over()
+        !self.diagnoses.are_over() || self.is_searching_risks()
     }
 
     /// Completes the diagnosis that the user asked for.
@@ -140,7 +142,8 @@ impl LiveSession {
         self.update_diagnosis_inputs();
         loop {
             self.diagnoses.advance_subject(&self.timeline, self.clock());
-            if self.diagnoses.is_answered() {
+            self.advance_risk_search();
+            if self.diagnoses.is_answered() && !self.is_searching_risks() {
                 break;
             }
         }
@@ -252,6 +255,9 @@ impl LiveSession {
         if request.changes_the_run() && !request.only_sets_the_clock() {
             self.diagnoses.kept_problem = None;
         }
+        if request.moves_in_script() {
+            self.leave_bad_runs();
+        }
         match request {
             Request::Execute(commands, cause) => self.give_commands(commands, &cause),
             Request::Play => self.play(),
@@ -298,6 +304,8 @@ impl LiveSession {
             Request::ExplainLatest(about) => self.diagnoses.explain_latest(about),
             Request::KeepProblem(problem) => self.diagnoses.kept_problem = Some(problem),
             Request::TryFixes => self.diagnoses.try_fixes(&self.timeline, self.clock()),
+            Request::AskRisks(is_asked) => self.risks.is_asked = is_asked,
+            Request::ShowBadRun(bad) => self.show_bad_run(&bad),
             #[cfg(not(target_family = "wasm"))]
             Request::Reload(scenario, seed) => self.reload(scenario, seed, OldRun::Forget),
             #[cfg(not(target_family = "wasm"))]

@@ -10,6 +10,7 @@
 //! links        the picked link                    exercise   practice and homework
 //! search       help, palette and presets          panel_pause  the clock behind a panel
 //! typed_line   what a typed line means            wish       an everyday phrase as an entry
+//! risks        what could go wrong
 //! ```
 
 mod cluster;
@@ -22,6 +23,7 @@ mod links;
 mod mouse;
 mod panel_pause;
 mod phrase_entry;
+mod risks;
 mod search;
 mod settings;
 mod snapshot;
@@ -39,8 +41,8 @@ use super::{
     files::reload,
     keys::Action,
     state::{
-        ActionResult, CommandPlan, Effect, Exercise, ListKind, PromptKind, SidePanel, Ui,
-        WatchNotice, next_removal, next_write, program_obstacle, refusal,
+        ActionResult, CommandPlan, Effect, Exercise, ListKind, PromptKind, ShownRisks, SidePanel,
+        Ui, WatchNotice, next_removal, next_write, program_obstacle, refusal,
     },
     views,
 };
@@ -133,6 +135,13 @@ impl Ui {
             && let Some(result) = self.on_settings_action(action, snapshot)
         {
             return Some(result);
+        }
+        if action == Action::Inspect
+            && let Some(answer) = self
+                .shown_risks(snapshot)
+                .and_then(ShownRisks::chosen_answer)
+        {
+            return Some(self.show_bad_run(answer));
         }
         if let Some(effects) = self.on_panel_action(action, snapshot) {
             return Some(Ok(effects));

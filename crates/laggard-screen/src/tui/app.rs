@@ -330,13 +330,17 @@ impl App {
     /// Returns the newest snapshot. If the explanation panel is open, waits for its explanation
     /// first.
     async fn take_snapshot(&mut self) -> Snapshot {
-        let snapshot = self.follow_actor();
-        let Some(request) = self.ui.explanation_request(&snapshot) else {
-            return snapshot;
-        };
-        send(&self.actor, request);
-        wait_for_actor(self.actor.fresh_snapshot(), &snapshot, &mut self.ui).await;
-        self.follow_actor()
+        let mut snapshot = self.follow_actor();
+        // One request is for the subject, and one for the risks.
+        for _ in 0..2 {
+            let Some(request) = self.ui.explanation_request(&snapshot) else {
+                break;
+            };
+            send(&self.actor, request);
+            wait_for_actor(self.actor.fresh_snapshot(), &snapshot, &mut self.ui).await;
+            snapshot = self.follow_actor();
+        }
+        snapshot
     }
 
     /// Passes the network actor's latest snapshot to the watcher and the UI. Returns the snapshot

@@ -147,12 +147,17 @@ impl Driver {
     }
 
     /// Lets the actor handle its pending requests. No time passes.
-    pub(crate) fn settle(&mut self) {
+    pub(crate) fn run_actor(&self) {
         self.runtime.block_on(async {
             for _ in 0..8 {
                 tokio::task::yield_now().await;
             }
         });
+    }
+
+    /// Like [`Self::run_actor`], and then the screen follows the actor.
+    pub(crate) fn settle(&mut self) {
+        self.run_actor();
         let snapshot = self.snapshot();
         match &mut self.resumer {
             Some(resumer) => resumer.on_snapshot(&mut self.ui, &snapshot, &self.handle),

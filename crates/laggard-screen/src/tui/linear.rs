@@ -18,6 +18,7 @@ mod course;
 mod holder;
 mod output;
 mod requests;
+mod risks;
 mod state;
 
 use std::{ops::ControlFlow, path::Path};
@@ -134,6 +135,7 @@ impl Repl {
                     self.run_action(Action::Explain, "", &snapshot, say);
                 }
             }
+            ReplCommand::Play(risk) => self.play_bad_run(risk, &snapshot, say),
             ReplCommand::Act(action, arguments) => {
                 self.run_action(action, arguments, &snapshot, say);
             }

@@ -118,6 +118,9 @@ groups:
   stale: stale old outdated wrong inconsistent inconsistency behind
   fresh: fresh latest newest correct consistent strong stronger strict safe safer right linearizable
   conflict: conflict clash collision concurrent
+  may: can could may might possible possibly ever risk chance
+  always: always guarantee guaranteed sure certain
+  asking: why there still even also then happen occur same these operation quorum return someone somebody anyone client user
   course: >
     course tutorial lesson teach learn class lecture beginner intro introduction basics guide tour
     walkthrough training study newbie onboarding curriculum
@@ -163,8 +166,29 @@ settings:
   zones: zone|region|datacenter|datacentre, data centre|center
 
 # A phrase means the first name of its rule that the run allows. Each is what one would type to find an
-# action, a setting or a value, except for `term`, `raft` and `wait`.
+# action, a setting or a value, except for `term`, `raft`, `wait` and the questions about other runs.
 wishes:
+  # Questions about other runs with the same operations
+  what could go wrong: >
+    <may> wrong|bad|anomaly, <may> go wrong, what <may> go|gone|went wrong|bad, what <may> happen, what else <may> happen, <may> it|this|that|anything|something fail|break,
+    why safe, why <always> safe|correct|right|work|ok, worst case, counterexample, model check, what risk, was lucky|luck, + <asking> what else anything find
+  can a read be stale: >
+    <may> <stale>, <may> <stale> read|reader, <may> read|reader miss, <may> read|reader miss <write>|update, <may> read|reader wrong <value>,
+    why <always> fresh|latest|newest|consistent, why <always> read|see|get|return fresh|latest|newest|new,
+    will|would read <always> fresh|latest|newest, will|would read|reader <stale>, + <asking> answer result acknowledged own write last
+  can a read go back: >
+    <may> read|reader|<value>|time back|backward, <may> read|reader|<value>|time go back|backward, <may> read|reader|see|get older|earlier,
+    <may> inversion|nonmonotonic, <may> monotonic break|broken|violate|fail, why monotonic, why <always> monotonic,
+    <may> <stale> after new|newer|fresh, + <asking> read later second next new old than first one previous
+  can a write be lost: >
+    <may> <write>|<value>|update lost|lose|loss|disappear|vanish|overwritten, <may> <write>|<value>|update rolled back,
+    will|would <write>|<value>|update lost|lose, why <write>|<value> durable|safe, why <always> <write>|<value> durable|safe|kept|survive,
+    why durable, + <asking> acknowledged confirmed committed
+  is it always linearizable: >
+    why linearizable|linearizability|atomic, <always> linearizable|linearizability|atomic, <may> linearizable|linearizability,
+    <may> not|non linearizable, <may> nonlinearizable|non-linearizable, <may> linearizable|linearizability break|broken|violate|violation|fail,
+    why strongly consistent, + <asking> <always> history read write hold
+
   # Questions
   explain: >
     why ..., wtf|huh ..., how come ..., what happened|happen|happening|wrong|went|broke ...,

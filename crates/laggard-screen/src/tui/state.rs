@@ -13,6 +13,7 @@
 //! exercise         practice problems and homework
 //! practice         a round of practice problems
 //! explanation      the read that `e` explains, and how far the answer is scrolled
+//! risks            what could go wrong with the same operations
 //! command_plan     commands of a key, with their confirmation
 //! network_plan     the same for sides and single links
 //! member_plan      the same for the members of the cluster
@@ -58,6 +59,7 @@ mod program;
 mod prompt;
 mod prompt_parser;
 mod question;
+mod risks;
 mod selection;
 mod setting_entries;
 mod setting_line;
@@ -115,6 +117,7 @@ pub(crate) use program::{ProgramState, program_obstacle};
 pub(super) use prompt::{Prompt, PromptKind};
 pub(super) use prompt_parser::{Arguments, find_replica, parse_condition, parse_skew};
 pub(super) use question::{QuestionPhase, QuestionResult, QuestionState, Votes, correct_choice};
+pub(super) use risks::{ANY_RISK, ShownRisks, has_bad_run, risk_entry};
 pub(super) use selection::{PickedLink, Selection};
 pub(super) use setting_line::cannot_use;
 pub(super) use settings_state::{
@@ -158,6 +161,8 @@ pub struct Ui {
     pub(crate) side_panel: SidePanel,
     pub(crate) settings: SettingsState,
     pub(crate) explanation: ExplanationState,
+    /// True if the last snapshot was of a run that the search for risks has found.
+    pub(crate) shows_bad_run: bool,
     pub(crate) inactive_runs: InactiveRuns,
     pub(crate) question: QuestionState,
     /// The votes on all presets since the program started.
@@ -369,10 +374,18 @@ impl Ui {
             })
     }
 
-    /// Returns the request that makes the session's explanation match the screen, or `None` if it
-    /// matches already.
+    /// Returns the next request that makes the session's explanation match the screen, or `None` if
+    /// it matches already. The risks come second, because the explanation tells if they are needed.
     pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<SessionRequest> {
-        let has_panel = self.side_panel == SidePanel::Explanation;
+        self.subject_request(snapshot).or_else(|| {
+            let asks = self.asks_risks(snapshot);
+            (asks != snapshot.diagnosis.asks_risks).then_some(SessionRequest::AskRisks(asks))
+        })
+    }
+
+    fn subject_request(&self, snapshot: &Snapshot) -> Option<SessionRequest> {
+        let has_panel =
+            self.side_panel == SidePanel::Explanation && !self.explanation.is_about_risks;
         // The list of comparisons begins with the fixes that the panel would show.
         let lists_fixes = || {
             matches!(self.overlay, Overlay::Choice(ListKind::Compare, _))

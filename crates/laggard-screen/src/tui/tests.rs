@@ -75,6 +75,7 @@ mod rehearsal;
 mod reply_laws;
 mod ribbon_laws;
 mod ribbons;
+mod risks;
 mod script;
 mod search;
 mod sessions;

@@ -9,6 +9,7 @@ use laggard_sim::{
     action::{Command, Condition},
     scenario::Scenario,
 };
+use laggard_solver::BadRun;
 use laggard_view::{CompareWith, KeyAtReplica, Speed};
 
 /// A request for [`LiveSession::handle`](crate::LiveSession::handle).
@@ -88,6 +89,12 @@ pub enum SessionRequest {
     KeepProblem(ShownProblem),
     /// Tests the fixes of the current explanation with many seeds.
     TryFixes,
+    /// Begins or stops asking what could go wrong with the same operations. The findings are kept
+    /// for as long as the commands stay the same.
+    AskRisks(bool),
+    /// Goes to a run that this search has found. [`Self::Undo`] returns to the present run, and so
+    /// does a move in the script.
+    ShowBadRun(Arc<BadRun>),
     /// Shows another run beside the main run. `None` ends the comparison.
     Comparison(Option<CompareWith>),
     /// Goes on with the other run of the comparison. Undo returns to the present one.
@@ -135,7 +142,8 @@ impl SessionRequest {
     /// Returns true if another run may take the place of the present one.
     pub(crate) fn may_leave_the_run(&self) -> bool {
         use SessionRequest::{
-            KeepOtherRun, LeaveSettings, Load, Open, ReadAgain, Redo, Reload, Restart, Try, Undo,
+            KeepOtherRun, LeaveSettings, Load, Open, ReadAgain, Redo, Reload, Restart, ShowBadRun,
+            Try, Undo,
         };
         matches!(
             self,
@@ -145,10 +153,20 @@ impl SessionRequest {
                 | ReadAgain(..)
                 | Restart(_)
                 | KeepOtherRun
+                | ShowBadRun(_)
                 | LeaveSettings { .. }
                 | Try
                 | Undo
                 | Redo
+        )
+    }
+
+    /// Returns true if the request goes forward or back in the script.
+    pub(crate) fn moves_in_script(&self) -> bool {
+        use SessionRequest::{NextSentence, NextStep, PreviousSentence, RunScriptTo, SkipScriptTo};
+        matches!(
+            self,
+            NextStep | NextSentence | PreviousSentence | RunScriptTo(_) | SkipScriptTo(_)
         )
     }
 
@@ -163,7 +181,8 @@ impl SessionRequest {
     /// Returns false if the request changes only the contents of snapshots, or a countdown.
     pub(crate) fn changes_the_run(&self) -> bool {
         use SessionRequest::{
-            CancelReplay, Explain, ExplainLatest, Frame, KeepProblem, RestartCountdown, TryFixes,
+            AskRisks, CancelReplay, Explain, ExplainLatest, Frame, KeepProblem, RestartCountdown,
+            TryFixes,
         };
         !matches!(
             self,
@@ -174,6 +193,7 @@ impl SessionRequest {
                 | KeepProblem(_)
                 | RestartCountdown
                 | TryFixes
+                | AskRisks(_)
         )
     }
 }

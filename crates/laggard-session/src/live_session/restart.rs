@@ -122,9 +122,25 @@ impl LiveSession {
             .go_to(next.unwrap_or(kept.scenario.script.len()), now);
         kept.refresh_script_view();
 
-        let old = self.switch_to(kept);
-        self.keep_for_undo(self.kept_run(old, format!("going on with {change}")));
+        self.switch_with_undo(kept, format!("going on with {change}"));
         self.notify(StatusMessage::OtherRunKept(change));
+    }
+
+    /// Continues `next`, and keeps this run for an undo of the action called `name`.
+    pub(super) fn switch_with_undo(&mut self, next: Self, name: String) {
+        let old = self.switch_to(next);
+        self.keep_for_undo(self.kept_run(old, name));
+    }
+
+    /// Returns to the user's own run, if the search for risks has found the present one.
+    pub(super) fn leave_bad_runs(&mut self) {
+        while self.is_bad_run
+            && let Some(earlier) = self.restarts.earlier.pop_back()
+        {
+            let later = self.switch_to_kept_run(earlier);
+            self.restarts.later.push(later);
+            self.withdraw_notification();
+        }
     }
 
     /// Ends the visit. If the visit has replaced a run of the preset `back_to`, the settings are as
@@ -172,8 +188,7 @@ impl LiveSession {
     pub(super) fn continue_reloaded(&mut self, mut fresh: Self, old_run: OldRun) {
         if old_run == OldRun::Keep {
             fresh.superseded_run = None;
-            let old = self.switch_to(fresh);
-            self.keep_for_undo(self.kept_run(old, "reading the file again".to_owned()));
+            self.switch_with_undo(fresh, "reading the file again".to_owned());
         } else if self.runs_program() {
             // The kept runs have the old version of the program.
             fresh.first_scenario = self.first_scenario.take();
@@ -233,11 +248,15 @@ impl LiveSession {
         let given = self.command_count();
         let earlier = self.restarts.earlier.back();
         let later = self.restarts.later.last();
+        // The user has not given the commands of a bad run, so undo leaves it from any moment.
+        let can_leave = is_at_end || self.is_bad_run;
         RestartsView {
             first_scenario: self.first_scenario.clone(),
             is_next_to_undo: earlier
-                .is_some_and(|run| given == 0 || (is_at_end && given <= run.commands)),
+                .is_some_and(|run| given == 0 || (can_leave && given <= run.commands)),
             is_next_to_redo: is_at_end && later.is_some_and(|run| given == run.commands),
+            is_bad_run: self.is_bad_run,
+            has_undone_bad_run: later.is_some_and(|run| run.live.is_bad_run),
         }
     }
 

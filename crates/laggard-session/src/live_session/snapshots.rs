@@ -52,6 +52,7 @@ impl LiveSession {
         expects_calls: bool,
     ) -> Snapshot {
         let explanation = self.diagnoses.explanation(&self.timeline, self.clock());
+        let risks = self.risk_report();
         let awaited = self.run_until.as_ref().map(|run_until| &run_until.target);
         // A prompt, and the totals of a burst of operations, disappear when the clock moves on.
         let will_lapse = self.shows_prompt() || base.has_recent_burst();
@@ -65,6 +66,7 @@ impl LiveSession {
             && !expects_calls
             && !will_lapse
             && !counts_heartbeats
+            && !self.is_searching_risks()
             && self.next_visible_at().is_none();
         let forecast = self.forecaster.at(&self.timeline, awaited);
         let diagnosis = DiagnosisView {
@@ -73,6 +75,8 @@ impl LiveSession {
             explanation,
             reported_read: self.diagnoses.reported_read,
             convergence_plan: self.diagnoses.convergence_plan(),
+            asks_risks: self.risks.is_asked,
+            risks,
         };
         base.with_session(SessionParts {
             focus_changes: self.focus_changes,

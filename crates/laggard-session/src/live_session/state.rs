@@ -12,6 +12,7 @@ use laggard_sim::{
     KeyId, OperationId, RunPosition, Seed, SimTime,
     scenario::{PresetChange, Scenario},
 };
+use laggard_solver::RiskSearch;
 use laggard_view::{
     BreakpointTarget, ClockState, ComparisonRun, Forecaster, GoalAttempt, Notification, PauseKind,
     ReloadReport, ScriptView, SnapshotCache, Speed, StageEnding, sentences::StatusMessage,
@@ -211,6 +212,8 @@ pub struct LiveSession {
     pub(super) goal_attempt: Option<GoalAttempt>,
     pub(super) class_copy: ClassCopy,
     pub(super) restarts: Restarts,
+    /// True if the search for risks has found this run.
+    pub(super) is_bad_run: bool,
 
     // The clock.
     /// The present pause, or `None` while the clock runs.
@@ -246,6 +249,7 @@ pub struct LiveSession {
     pub(super) focus_changes: u64,
     pub(super) notification: Notification,
     pub(super) diagnoses: ActiveDiagnoses,
+    pub(super) risks: RiskQuestion,
     pub(super) forecaster: Forecaster,
     pub(super) comparison: Option<ComparisonRun>,
     pub(super) checker: ConsistencyChecker,
@@ -263,6 +267,22 @@ pub struct LiveSession {
     pub(super) deferred_requests: Vec<SessionRequest>,
     /// The number of steps in one slice of a replay. With `None`, replays run to their end at once.
     pub(super) slice: Option<usize>,
+}
+
+/// The user's question what could go wrong with the same operations.
+#[derive(Debug, Default)]
+pub(super) struct RiskQuestion {
+    pub(super) is_asked: bool,
+    pub(super) search: Option<RiskSearch>,
+    pub(super) subject: SearchedRun,
+}
+
+/// The state of the run, up to its playhead, for which a search for risks has begun.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct SearchedRun {
+    pub(super) generation: u64,
+    pub(super) commands: usize,
+    pub(super) anomalies: u64,
 }
 
 /// The reasons for which the session stops its clock without a request.
@@ -355,7 +375,9 @@ impl LiveSession {
             goal_attempt: None,
             class_copy: ClassCopy::default(),
             restarts: Restarts::default(),
+            is_bad_run: false,
             diagnoses: ActiveDiagnoses::default(),
+            risks: RiskQuestion::default(),
             notification: Notification::default(),
             checker: ConsistencyChecker::default(),
             checked_operations: 0,

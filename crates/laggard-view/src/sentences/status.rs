@@ -44,6 +44,9 @@ pub enum StatusMessage {
     RunKept,
     #[error("the run goes on with {0}; u goes back")]
     OtherRunKept(String),
+    /// A bad run has taken the place of the user's run. The text names the faults that it adds.
+    #[error("the same operations with {0}; u returns to your run")]
+    BadRunShown(String),
     #[error("a new run; u no longer reaches the oldest, because it keeps only {0}")]
     OldestRunDropped(usize),
     #[error("stopped: everything is as it was before")]
@@ -135,6 +138,7 @@ impl StatusMessage {
                 | Self::SameSettings
                 | Self::RunKept
                 | Self::OtherRunKept(_)
+                | Self::BadRunShown(_)
                 | Self::OldestRunDropped(_)
                 | Self::ReplayCancelled
                 | Self::Anomaly(_)

@@ -2,6 +2,7 @@
 
 use laggard_explain::{Explanation, ReportedRead, diagnosis::RepairPlan};
 use laggard_sim::{KeyId, NodeId};
+use laggard_solver::RiskReport;
 
 /// What the user has asked about, and what the diagnoses have found so far.
 #[derive(Debug, Clone, Default)]
@@ -16,6 +17,10 @@ pub struct DiagnosisView {
     pub reported_read: Option<ReportedRead>,
     /// The commands that make all replicas agree, as far as the diagnosis has found them.
     pub convergence_plan: Option<RepairPlan>,
+    /// True while the user asks what could go wrong with the same operations.
+    pub asks_risks: bool,
+    /// The answer to that question so far. A question of the script hides it.
+    pub risks: Option<RiskReport>,
 }
 
 /// One replica's copy of one key.

@@ -30,6 +30,7 @@ pub struct SessionView {
 
 /// What a snapshot says about the restarts that led to its run.
 #[derive(Debug, Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct RestartsView {
     /// The preset before the first restart, or `None` if there was no restart.
     pub first_scenario: Option<Arc<Scenario>>,
@@ -37,4 +38,8 @@ pub struct RestartsView {
     pub is_next_to_undo: bool,
     /// True if the next redo returns to the run after an undone restart.
     pub is_next_to_redo: bool,
+    /// True if the search for risks has found this run, so that undo returns to the user's own.
+    pub is_bad_run: bool,
+    /// True if redo leads to such a run.
+    pub has_undone_bad_run: bool,
 }

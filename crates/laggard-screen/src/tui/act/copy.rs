@@ -8,7 +8,9 @@ use laggard_view::{Snapshot, sentences::Refusal};
 use crate::{
     link::RunLink,
     tui::{
-        state::{ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
+        state::{
+            ANY_RISK, ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui,
+        },
         views,
     },
 };
@@ -32,6 +34,14 @@ impl Ui {
             return Some(Effect::Copy {
                 what: "the chosen line".into(),
                 text: line.trim().to_owned(),
+            });
+        }
+        if let Some(risks) = self.shown_risks(snapshot)
+            && !risks.answers().is_empty()
+        {
+            return Some(Effect::Copy {
+                what: ANY_RISK.into(),
+                text: risks.lines().join("\n"),
             });
         }
         if self.side_panel == SidePanel::Explanation

@@ -118,6 +118,13 @@ impl Ui {
             |position: usize, last: usize| position.min(last).saturating_add_signed(by).min(last);
         match self.side_panel {
             SidePanel::Closed | SidePanel::Settings => false,
+            SidePanel::Explanation
+                if let Some(risks) = self.shown_risks(snapshot)
+                    && !risks.answers().is_empty() =>
+            {
+                self.move_among_risks(by, risks);
+                true
+            }
             SidePanel::Explanation if self.offers_calls(snapshot) => {
                 self.move_among_calls(by, snapshot);
                 true

@@ -68,6 +68,9 @@ impl Ui {
         if let Some(index) = item_at(&self.frame.fix_rows, at) {
             return self.click_fix(index, snapshot);
         }
+        if let Some(index) = item_at(&self.frame.risk_rows, at) {
+            return self.click_risk(index, snapshot);
+        }
         if let Some(client) = item_at(&self.frame.clients, at) {
             self.status.clear();
             self.selection.choose_client(client);
@@ -108,6 +111,18 @@ impl Ui {
             return self.on_action(Action::Inspect, snapshot);
         }
         self.explanation.choose(index, report);
+        Vec::new()
+    }
+
+    /// Selects a risk, or goes to its bad run if it is selected already.
+    fn click_risk(&mut self, index: usize, snapshot: &Snapshot) -> Vec<Effect> {
+        match self.shown_risks(snapshot) {
+            Some(risks) if risks.chosen() == index => {
+                return self.on_action(Action::Inspect, snapshot);
+            }
+            Some(risks) => self.explanation.risk = risks.answers().get(index).map(|it| it.risk),
+            None => {}
+        }
         Vec::new()
     }
 

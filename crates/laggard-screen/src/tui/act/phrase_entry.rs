@@ -17,7 +17,8 @@ use crate::tui::{
     settings::{RestartPlan, TurnDirection},
     state::{
         Arguments, CommandPlan, ListChoice, ListEntry, PickedLink, Selection, Target, Ui,
-        cannot_use, key_source, operation_text, parse_skew, program_obstacle, refusal, search,
+        cannot_use, key_source, operation_text, parse_skew, program_obstacle, refusal, risk_entry,
+        search,
     },
     word_search::{MatchRank, Query},
 };
@@ -77,6 +78,11 @@ impl<'a> PhraseInRun<'a> {
             ("term", _) => return self.term(index),
             ("raft", _) => self.raft(),
             ("wait", _) => wait_entry(self.take_amount()?),
+            // The search covers every key, replica and client, so it covers a named one too.
+            _ if let Some(mut entry) = risk_entry(name) => {
+                entry.choice = entry.choice.at(self.take_target());
+                self.ui.check_risks(self.snapshot).map(|()| entry)
+            }
             (_, Some(action)) => match self.offer(action) {
                 Some(offer) => offer,
                 // The actions come first in the index.

@@ -21,6 +21,8 @@ impl Ui {
             self.settings.on_snapshot(snapshot);
         }
         self.follow_script(snapshot);
+        let view_of_script = snapshot.script.focus.as_ref().and_then(view_of);
+        self.follow_bad_run(snapshot, view_of_script.unwrap_or(View::Replicas));
         self.follow_failure(snapshot);
         if self.side_panel == SidePanel::Closed {
             self.explanation.restart();

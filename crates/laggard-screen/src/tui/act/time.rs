@@ -15,9 +15,10 @@ use crate::tui::{
 impl Ui {
     pub(super) fn control_time(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
         let restarts = &snapshot.session.restarts;
+        // A bad run has the preset and the clients of the user's own, so the class and its votes stay.
         let changes_run = match action {
-            Action::Undo => restarts.is_next_to_undo,
-            Action::Redo => restarts.is_next_to_redo,
+            Action::Undo => restarts.is_next_to_undo && !restarts.is_bad_run,
+            Action::Redo => restarts.is_next_to_redo && !restarts.has_undone_bad_run,
             _ => false,
         };
         if changes_run {

@@ -234,6 +234,7 @@ impl Ui {
                 request(SessionRequest::SeekAnomaly(at))
             }
             ListChoice::Verdicts => self.open_verdicts(snapshot),
+            ListChoice::Risks(risk) => self.ask_risks(risk, snapshot)?,
             ListChoice::Replay => [
                 SessionRequest::Seek(snapshot.run().beginning()),
                 SessionRequest::Play,

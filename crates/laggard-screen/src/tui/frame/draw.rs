@@ -145,6 +145,8 @@ enum Panel {
     Prompt,
     List,
     Settings,
+    /// What could go wrong, above the explanation or the details of the selected replica.
+    Risks,
     Explanation,
     Details,
 }
@@ -357,9 +359,9 @@ impl<'a> Canvas<'a> {
             return;
         }
         let view = match panel {
-            Some(Panel::Settings | Panel::Explanation | Panel::Details | Panel::List) => {
-                View::Replicas
-            }
+            Some(
+                Panel::Settings | Panel::Risks | Panel::Explanation | Panel::Details | Panel::List,
+            ) => View::Replicas,
             Some(Panel::Prompt) | None => self.ui.view,
         };
         let mut area = area;
@@ -742,11 +744,50 @@ impl<'a> Canvas<'a> {
         match self.ui.side_panel {
             _ if matches!(self.ui.overlay, Overlay::Question) => None,
             SidePanel::Settings => Some(Panel::Settings),
-            SidePanel::Explanation if !self.ui.shows_details(self.snapshot) => {
-                Some(Panel::Explanation)
-            }
-            SidePanel::Explanation | SidePanel::Details => Some(Panel::Details),
+            SidePanel::Explanation if self.risk_panel().is_some() => Some(Panel::Risks),
+            SidePanel::Explanation | SidePanel::Details => Some(self.panel_of_replica()),
             SidePanel::Closed => None,
+        }
+    }
+
+    fn panel_of_replica(&self) -> Panel {
+        if self.ui.shows_details(self.snapshot) {
+            Panel::Details
+        } else {
+            Panel::Explanation
+        }
+    }
+
+    fn risk_panel(&self) -> Option<panels::RiskPanel<'a>> {
+        Some(panels::RiskPanel {
+            risks: self.ui.shown_risks(self.snapshot)?,
+            styles: self.ui.styles(),
+        })
+    }
+
+    fn panel_below_risks(&self) -> Option<Panel> {
+        (!self.ui.explanation.is_about_risks).then(|| self.panel_of_replica())
+    }
+
+    fn risks_height(&self, width: u16) -> u16 {
+        let below = self
+            .panel_below_risks()
+            .map_or(0, |panel| 1 + self.panel_height(panel, width));
+        self.risk_panel().map_or(0, |risks| risks.height(width)) + below
+    }
+
+    /// Draws the risks, and the panel of the replica if its title and one more row fit below them.
+    fn draw_risks(&mut self, area: Rect) {
+        let Some(risks) = self.risk_panel() else {
+            return;
+        };
+        let below = self.panel_below_risks();
+        let gap = row_if(below.is_some() && area.height >= self.risks_height(area.width));
+        let rows = [Length(risks.height(area.width)), Length(gap), Fill(1)];
+        let [top, _, rest] = Layout::vertical(rows).areas(area);
+        risks.render(top, self.buffer, &mut self.frame);
+        if let Some(panel) = below.filter(|_| rest.height > 1) {
+            self.draw_panel(panel, rest);
         }
     }
 
@@ -757,6 +798,7 @@ impl<'a> Canvas<'a> {
             Panel::Prompt => self.prompt_height(width),
             Panel::List => self.list_height(width),
             Panel::Settings => panels::SettingsPanel::new(self.ui, self.snapshot).height(width),
+            Panel::Risks => self.risks_height(width),
             Panel::Explanation => {
                 panels::ExplanationPanel::new(self.ui, self.snapshot).height(width)
             }
@@ -769,6 +811,7 @@ impl<'a> Canvas<'a> {
             Panel::Prompt => self.draw_prompt(area),
             Panel::List => self.draw_list(area),
             Panel::Settings => self.draw_settings(area),
+            Panel::Risks => self.draw_risks(area),
             Panel::Explanation => self.draw_explanation(area),
             Panel::Details => self.draw_details(area),
         }

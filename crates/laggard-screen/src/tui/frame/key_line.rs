@@ -31,6 +31,7 @@ use crate::tui::{
     keys::{self, Action, KeymapLayer},
     state::{
         Exercise, FAULT_KEYS, LastFrame, PickedLink, SettingRow, SidePanel, SummaryPage, Ui, View,
+        has_bad_run,
     },
 };
 
@@ -533,6 +534,10 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             if snapshot.session.chosen_drawing.is_some() {
                 hints.add(Action::Close, "close the picture");
             }
+            let restarts = &snapshot.session.restarts;
+            if restarts.is_bad_run && restarts.is_next_to_undo {
+                hints.add(Action::Undo, "your run");
+            }
             add_script_keys(hints, ui, snapshot);
             add_tab_keys(hints, ui, snapshot);
         }
@@ -578,7 +583,14 @@ fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     if snapshot.clock.is_running() {
         hints.add_usual(Action::PauseOrRun, snapshot);
     }
-    if ui.explanation.chosen_call(explanation).is_some() {
+    if let Some(risks) = ui.shown_risks(snapshot) {
+        if risks.answers().len() > 1 {
+            hints.add_group("↑↓", "choose");
+        }
+        if risks.chosen_answer().is_some_and(has_bad_run) {
+            hints.add(Action::Inspect, "show that run");
+        }
+    } else if ui.explanation.chosen_call(explanation).is_some() {
         hints.add_group("↑↓", "choose");
         hints.add(Action::Inspect, "go there");
     } else if !explanation.calls.is_empty() {

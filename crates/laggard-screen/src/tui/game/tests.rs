@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use laggard_explain::sentences::values_text;
 use laggard_game::{GameChoice, GameProgress, GameSession, TextTone};
+use laggard_sim::scenario::GameLevel;
+use laggard_solver::GameRun;
 use laggard_term::{
     platform::events::{KeyCode, KeyEvent, KeyModifiers},
     queries::Queries,
@@ -31,6 +33,11 @@ use crate::{
         },
     },
 };
+
+fn level_of(run: &GameRun) -> &GameLevel {
+    let scenario = run.timeline.simulation().scenario();
+    scenario.level.as_ref().expect("a level")
+}
 
 fn screen(motion: Motion) -> GameScreen {
     let levels = builtin_level_names().filter_map(builtin_level).collect();
@@ -170,7 +177,7 @@ fn every_page_fits_80_by_24() {
             .session
             .page()
             .run
-            .map_or(0, |run| run.level.fixes.len());
+            .map_or(0, |run| level_of(run).fixes.len());
         let mut pages = vec![GameChoice::ClaimImpossible];
         if win(&mut screen) {
             assert_fits(&mut screen);
@@ -192,7 +199,7 @@ fn a_phone_shows_each_defence_whole_in_the_area_that_chooses_it() {
     for name in sample(builtin_level_names(), 6).chain(["old-color"]) {
         let mut screen = begin(name);
         let run = screen.session.page().run.expect("a run");
-        if run.level.fixes.is_empty() || !win(&mut screen) {
+        if level_of(run).fixes.is_empty() || !win(&mut screen) {
             continue;
         }
         screen.choose(GameChoice::FixMenu);
@@ -264,7 +271,7 @@ fn in_every_level_the_winning_picture_differs_from_the_losing_one() {
         if win(&mut screen) {
             assert_ne!(cluster(&screen), lost, "{name}");
             let page = screen.session.page();
-            let goal = &page.run.expect("a run").level.reached;
+            let goal = &level_of(page.run.expect("a run")).reached;
             assert!(page.timeline().expect("a run").meets(goal), "{name}");
         }
     }

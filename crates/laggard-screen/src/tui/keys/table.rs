@@ -175,7 +175,7 @@ actions! {
     Explain "explain" Views Shown "why?", Main: key('e') =>
         "Explain the latest anomaly"
         ", or else the selected replica, and list the changes that would have helped"
-        ". Press it again for the verdicts on the whole run.",
+        ". If nothing has gone wrong, tell what could have. Press it again for the verdicts on the whole run.",
     PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
         "Pause"
         ", or run again"

@@ -1,6 +1,7 @@
 //! Finds the words that only line mode has. Every other line goes to the reader of `:`.
 
 use laggard_sim::NodeId;
+use laggard_solver::Risk;
 use laggard_view::Snapshot;
 use strum::VariantArray;
 use thiserror::Error;
@@ -26,6 +27,8 @@ pub(super) enum ReplCommand<'a> {
     Pick(NodeId),
     /// Explains a replica. `None` stands for the selected one.
     Why(Option<NodeId>),
+    /// Goes to the run in which the same operations have this anomaly.
+    Play(Risk),
     /// An action of the key table, with the words after it.
     Act(Action, &'a str),
     Invalid(LineError),
@@ -53,7 +56,7 @@ pub(super) enum LineError {
 const MAX_RESULTS: usize = 5;
 
 /// The usage and the description of each command that is not an action of the key table.
-const COMMANDS: [(&str, &str); 10] = [
+const COMMANDS: [(&str, &str); 11] = [
     (
         "status",
         "the state of every replica, what it holds, whether it is stale",
@@ -67,6 +70,10 @@ const COMMANDS: [(&str, &str); 10] = [
     (
         "why [REPLICA]",
         "why the selected replica, or this one, is stale, and what will fix it",
+    ),
+    (
+        "play RISK",
+        "go to the run that \"what could go wrong\" has found, as in play stale read; u returns",
     ),
     (
         "pick REPLICA",
@@ -93,7 +100,7 @@ impl<'a> ReplCommand<'a> {
     pub(super) fn parse(line: &'a str, layer: KeymapLayer, snapshot: &Snapshot) -> Self {
         match Self::parse_any(line, layer, snapshot) {
             // A question asks what happens next, so the run must not change before it is answered.
-            Self::Phrase(_) | Self::Pick(_) | Self::Why(_) | Self::Verdicts(_)
+            Self::Phrase(_) | Self::Pick(_) | Self::Why(_) | Self::Play(_) | Self::Verdicts(_)
                 if is_question(layer) =>
             {
                 Self::Invalid(LineError::QuestionPending)
@@ -116,6 +123,13 @@ impl<'a> ReplCommand<'a> {
             ("back", "") => Self::Act(Action::StepBack, ""),
             ("why", "") => Self::Why(None),
             ("why", name) if let Some(node) = find_replica(snapshot, name) => Self::Why(Some(node)),
+            ("play", name)
+                if let Some(risk) = Risk::ALL
+                    .into_iter()
+                    .find(|it| [it.name(), it.word()].contains(&name)) =>
+            {
+                Self::Play(risk)
+            }
             ("pick", name) if let Some(node) = find_replica(snapshot, name) => Self::Pick(node),
             _ => {
                 // A key takes precedence over the name of a replica: `c` crashes, even if a replica

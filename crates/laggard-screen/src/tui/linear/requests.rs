@@ -116,8 +116,18 @@ impl Repl {
         }
     }
 
-    /// Prints the whole explanation of the selected replica, and closes it.
+    /// Prints what the explanation panel would show in the end, and closes it.
     pub(super) fn explain(&mut self, say: LineOutput<'_>) {
+        if !self.ui.explanation.is_about_risks {
+            self.explain_replica(say);
+        }
+        self.print_risks(say);
+        self.ui.side_panel = SidePanel::Closed;
+        self.ui.explanation.restart();
+        self.run_request(SessionRequest::Explain(None), say);
+    }
+
+    fn explain_replica(&mut self, say: LineOutput<'_>) {
         let snapshot = self.snapshot();
         let selected = self.ui.explained(&snapshot);
         let request = if self.ui.explanation.follows_latest {
@@ -125,12 +135,10 @@ impl Repl {
         } else {
             SessionRequest::Explain(Some(selected))
         };
-        self.ui.side_panel = SidePanel::Closed;
         self.run_request(request, say);
         self.live.finish_diagnosis();
         let explanation = self.snapshot().diagnosis.explanation.clone();
         say(&explanation.lines.join("\n"));
-        self.run_request(SessionRequest::Explain(None), say);
     }
 
     /// Steps to the next event that is printed.
@@ -151,9 +159,13 @@ impl Repl {
             SessionRequest::SkipScriptTo(_) => self.ui.exercise.is_active(),
             _ => false,
         };
+        let is_other_run = matches!(request, SessionRequest::ShowBadRun(_));
+        if is_other_run {
+            self.reported_step = 0;
+        }
         let prints_events = !self.would_reveal_answer(&request);
         let result = self.live.handle(request);
-        if prints_events && (has_events || plays_script) {
+        if prints_events && (has_events || plays_script || is_other_run) {
             print_events(&self.live, &mut self.reported_step, say);
         }
         // The events that a jump in time has passed over are not printed.

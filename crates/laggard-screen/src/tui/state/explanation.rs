@@ -2,6 +2,7 @@
 //! opens.
 
 use laggard_explain::{Explanation, fixes::FixReport};
+use laggard_solver::Risk;
 use laggard_view::KeyAtReplica;
 
 #[derive(Debug, Default)]
@@ -11,6 +12,10 @@ pub(crate) struct ExplanationState {
     /// The place of that problem. The selection stays where it was, for the next read or write.
     pub(crate) subject: Option<KeyAtReplica>,
     choice: Choice,
+    /// True if the user has asked what could go wrong. The panel then explains nothing else.
+    pub(crate) is_about_risks: bool,
+    /// The risk that the user has named or moved to.
+    pub(crate) risk: Option<Risk>,
     /// The index of the unfolded call of a program.
     pub(crate) call: Option<usize>,
     /// The number of rows by which the details panel or the unfolded call is scrolled.

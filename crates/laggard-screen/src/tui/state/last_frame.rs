@@ -46,6 +46,8 @@ pub struct LastFrame {
     pub(crate) list_rows: Vec<(Rect, usize)>,
     /// The rows of the fixes in the explanation, each with its index.
     pub(crate) fix_rows: Vec<(Rect, usize)>,
+    /// The rows of the answers about what could go wrong, each with its index.
+    pub(crate) risk_rows: Vec<(Rect, usize)>,
     /// The row of each listed call of a program, with its index.
     pub(crate) call_rows: Vec<(Rect, usize)>,
     /// The unfolded call and the first of its rows below the panel, if it does not fit.

@@ -14,6 +14,7 @@ use laggard_sim::{
     scenario::Drawing,
     units::normalized,
 };
+use laggard_solver::Risk;
 use laggard_support::distinct;
 use laggard_term::{guard::MouseCapture, theme::ThemeKind};
 use laggard_view::{CompareWith, sentences::Refusal};
@@ -72,6 +73,8 @@ pub(crate) enum ListChoice {
     View(View),
     /// The list of verdicts and anomalies.
     Verdicts,
+    /// The question whether this, or anything, could go wrong with the same operations.
+    Risks(Option<Risk>),
     /// Plays the present run again from its start.
     Replay,
     /// A term of the glossary. Choosing it shows its definition, and changes nothing.

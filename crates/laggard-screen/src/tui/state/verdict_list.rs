@@ -1,17 +1,21 @@
 //! The list that shows the verdicts, the anomalies so far, and the kinds of anomaly at which the
 //! clock can stop.
 
-use laggard_run::check::{GuaranteeTally, PropertyVerdict, Verdict};
+use laggard_run::check::{GuaranteeTally, PropertyVerdict, Verdict, VerdictSubject};
 use laggard_support::text::join;
 use laggard_term::theme::Glyphs;
 use laggard_view::{Snapshot, sentences::Refusal};
 
-use super::{ListChoice, ListEntry, anomaly_stop_entries};
+use super::{
+    ListChoice, ListEntry, anomaly_stop_entries,
+    risks::{ANY_RISK, risk_of},
+};
 
 const MAX_ANOMALIES: usize = 40;
 
 pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListEntry> {
-    let mut entries = vec![ListEntry::heading("Verdicts up to now")];
+    let heading = format!("Verdicts on this run only. For other runs, ask :{ANY_RISK}");
+    let mut entries = vec![ListEntry::heading(&heading)];
     entries.extend(
         snapshot
             .findings
@@ -57,14 +61,16 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
         says,
         ..
     } = judged;
+    let [if_held, if_broken] = verdict_words(*subject);
     let (mark, word) = match verdict {
-        Verdict::Holds => (glyphs.held, "holds"),
-        Verdict::Violated(_) => (glyphs.broken, "broken"),
+        Verdict::Holds => (glyphs.held, if_held),
+        Verdict::Violated(_) => (glyphs.broken, if_broken),
         Verdict::Unknown(_) => ("?", "unknown"),
     };
     let choice = match (first_anomaly, *location) {
         (Some(anomaly), _) => ListChoice::Moment(anomaly.position, anomaly.node),
         (None, Some(location)) => ListChoice::Moment(location.position, location.node),
+        (None, None) if let Some(risk) = risk_of(*subject) => ListChoice::Risks(Some(risk)),
         (None, None) => ListChoice::Refused(Refusal::NothingBroken),
     };
 
@@ -82,6 +88,26 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
     ListEntry {
         preview: vec![about],
         ..ListEntry::new(choice, format!("{mark} {word}"), name)
+    }
+}
+
+/// Returns the words before the name of `subject` if its verdict is good, and if it is bad. Some
+/// names are those of a property, and others those of an anomaly.
+fn verdict_words(subject: VerdictSubject) -> [&'static str; 2] {
+    use VerdictSubject as Subject;
+    match subject {
+        Subject::StaleReads
+        | Subject::LostWrites
+        | Subject::LostUpdates
+        | Subject::SplitBrain
+        | Subject::DoubleCounts => ["no", "found"],
+        Subject::WriteOutcomes => ["kept", "not kept"],
+        Subject::Guarantee(_)
+        | Subject::Model(_)
+        | Subject::Linearizable
+        | Subject::Atomicity(_)
+        | Subject::Convergence
+        | Subject::Availability => ["holds", "broken"],
     }
 }
 

@@ -103,6 +103,22 @@
     explain: >
       why; why old value; that's wrong; where's my write; what happened; what went wrong?; fix; fix it;
       how do I fix this; how to avoid this; explain that; why did I get blue
+    what could go wrong: >
+      what could go wrong; can it go wrong; can it go wrong here?; what can go wrong; could this fail; is this safe;
+      what could have gone wrong; can anything go wrong; worst case; find a counterexample; what else could happen
+    can a read be stale: >
+      can a read be stale; could a read be stale?; are stale reads possible; can I get a stale read; can I read an old value;
+      can ben read stale data; can a quorum read be stale; is a read always fresh; can a read miss a write;
+      will a read always return the latest value; is it possible to read an outdated value; can tokyo be stale
+    can a read go back: >
+      can a read go back; can reads go back in time; can a later read return an older value; are reads monotonic;
+      can the value go backwards; can monotonic reads be violated
+    can a write be lost: >
+      can a write be lost; can I lose data; could my write disappear; is data loss possible; can writes get lost;
+      can an acknowledged write be lost; is my write safe; can the write be rolled back
+    is it always linearizable: >
+      is it always linearizable; is it linearizable; is this linearizable?; can linearizability be violated;
+      are quorums linearizable; can it be not linearizable; is linearizability guaranteed
     explain lima: why is lima stale; lima is still blue; is lima down?
     term partition: what is a partition; define partition
     term quorum: what is a quorum; explain quorum; what does quorum mean

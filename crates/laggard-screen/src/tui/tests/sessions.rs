@@ -15,7 +15,7 @@ const KEPT: usize = 20;
 const PRESET: &str = "{title: Small, clients: [{name: ann, at: a}], data: {x: 0}}";
 
 /// Returns what determines the shown run.
-fn run_of(driver: &Driver) -> String {
+pub(super) fn run_of(driver: &Driver) -> String {
     let snapshot = driver.snapshot();
     let log = snapshot.run().log().iter();
     let commands: Vec<_> = log
@@ -75,7 +75,7 @@ fn act(driver: &mut Driver, folder: &JournalFolder, rng: &mut TestRng) {
 }
 
 /// Returns the runs that repeated use of `:resume` reaches.
-fn resumed_runs(folder: &JournalFolder) -> Vec<String> {
+pub(super) fn resumed_runs(folder: &JournalFolder) -> Vec<String> {
     let mut driver = Driver::with_journals(scenario(PRESET), folder);
     let mut resumer = SessionResumer::new(Some(folder), &mut driver.ui);
     let mut runs = Vec::new();

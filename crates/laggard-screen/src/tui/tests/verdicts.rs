@@ -139,8 +139,8 @@ fn the_list_of_verdicts_stops_the_clock_at_an_anomaly() {
 }
 
 #[test]
-fn with_nothing_to_explain_e_shows_the_same_panel_as_enter() {
-    let [explained, inspected] = [" 2e", " 2⏎"].map(|keys| {
+fn at_a_healthy_replica_of_a_run_with_an_anomaly_e_shows_the_same_panel_as_enter() {
+    let [explained, inspected] = ["w2re1", "w2r1⏎"].map(|keys| {
         let mut screen = rows(&Driver::after(3, keys).buffer(80, 24));
         // The last row has the key hints.
         screen.pop();
