@@ -170,24 +170,24 @@ settings:
 wishes:
   # Questions about other runs with the same operations
   what could go wrong: >
-    <may> wrong|bad|anomaly, <may> go wrong, what <may> go|gone|went wrong|bad, what <may> happen, what else <may> happen, <may> it|this|that|anything|something fail|break,
+    <may> wrong|bad|anomaly, <may> go wrong, what <may> go|gone|went wrong|bad, what <may> happen, what else <may> happen, <may> this|that|it happen, <may> it|this|that|anything|something fail|break,
     why safe, why <always> safe|correct|right|work|ok, worst case, counterexample, model check, what risk, was lucky|luck, + <asking> what else anything find
   can a read be stale: >
-    <may> <stale>, <may> <stale> read|reader, <may> read|reader miss, <may> read|reader miss <write>|update, <may> read|reader wrong <value>,
+    <may> <stale>, <may> <stale> read|reader, <may> read|reader miss, <may> read|reader miss <write>|update, <may> read|reader wrong <value>, <may> read|reader see past,
     why <always> fresh|latest|newest|consistent, why <always> read|see|get|return fresh|latest|newest|new,
-    will|would read <always> fresh|latest|newest, will|would read|reader <stale>, + <asking> answer result acknowledged own write last
+    will|would read|see|get <always> fresh|latest|newest, will|would read|reader <stale>, + <asking> answer result acknowledged own write last
   can a read go back: >
-    <may> read|reader|<value>|time back|backward, <may> read|reader|<value>|time go back|backward, <may> read|reader|see|get older|earlier,
-    <may> inversion|nonmonotonic, <may> monotonic break|broken|violate|fail, why monotonic, why <always> monotonic,
-    <may> <stale> after new|newer|fresh, + <asking> read later second next new old than first one previous
+    <may> read|reader|<value> back|backward, <may> read|reader|<value> go back|backward, <may> read|reader|see|get older|earlier,
+    <may> inversion|nonmonotonic|non-monotonic, <may> monotonic break|broken|violate|fail, why monotonic, why <always> monotonic,
+    <may> <stale> after new|newer|fresh, + <asking> read later second next new old than first one previous time
   can a write be lost: >
     <may> <write>|<value>|update lost|lose|loss|disappear|vanish|overwritten, <may> <write>|<value>|update rolled back,
     will|would <write>|<value>|update lost|lose, why <write>|<value> durable|safe, why <always> <write>|<value> durable|safe|kept|survive,
-    why durable, + <asking> acknowledged confirmed committed
+    why durable, + <asking> acknowledged confirmed committed if when after crash fail failover partition
   is it always linearizable: >
     why linearizable|linearizability|atomic, <always> linearizable|linearizability|atomic, <may> linearizable|linearizability,
     <may> not|non linearizable, <may> nonlinearizable|non-linearizable, <may> linearizable|linearizability break|broken|violate|violation|fail,
-    why strongly consistent, + <asking> <always> history read write hold
+    <may> read|reader disagree, <may> 2|two read|reader|client disagree, why strongly consistent, + <asking> <always> history read write hold
 
   # Questions
   explain: >

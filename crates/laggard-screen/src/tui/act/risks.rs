@@ -40,7 +40,7 @@ impl Ui {
                     .scroll
                     .min(hidden)
                     .saturating_add_signed(by)
-                    .min(hidden)
+                    .min(hidden);
             }
         }
     }

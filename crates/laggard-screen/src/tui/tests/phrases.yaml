@@ -105,27 +105,28 @@
       how do I fix this; how to avoid this; explain that; why did I get blue
     what could go wrong: >
       what could go wrong; can it go wrong; can it go wrong here?; what can go wrong; could this fail; is this safe;
-      what could have gone wrong; can anything go wrong; worst case; find a counterexample; what else could happen
+      what could have gone wrong; can anything go wrong; worst case; find a counterexample; what else could happen; can this happen
     can a read be stale: >
       can a read be stale; could a read be stale?; are stale reads possible; can I get a stale read; can I read an old value;
       can ben read stale data; can a quorum read be stale; is a read always fresh; can a read miss a write;
-      will a read always return the latest value; is it possible to read an outdated value; can tokyo be stale
+      will a read always return the latest value; is it possible to read an outdated value; can tokyo be stale;
+      will ben always see the latest color; can a read see the past
     can a read go back: >
       can a read go back; can reads go back in time; can a later read return an older value; are reads monotonic;
-      can the value go backwards; can monotonic reads be violated
+      can the value go backwards; can monotonic reads be violated; can reads be non-monotonic
     can a write be lost: >
       can a write be lost; can I lose data; could my write disappear; is data loss possible; can writes get lost;
-      can an acknowledged write be lost; is my write safe; can the write be rolled back
+      can an acknowledged write be lost; is my write safe; can the write be rolled back; can data get lost if a server crashes
     is it always linearizable: >
       is it always linearizable; is it linearizable; is this linearizable?; can linearizability be violated;
-      are quorums linearizable; can it be not linearizable; is linearizability guaranteed
+      are quorums linearizable; can it be not linearizable; is linearizability guaranteed; can two reads disagree
     explain lima: why is lima stale; lima is still blue; is lima down?
     term partition: what is a partition; define partition
     term quorum: what is a quorum; explain quorum; what does quorum mean
     term stale: stale read; stale reads
     term conflict: write conflict; write conflicts
     undo: oops; go back one; ctrl z; ctrl+z; take that back; revert; undo that; go back; cancel
-    step-back: go back in time; rewind a bit
+    step-back: go back in time; can we go back in time; rewind a bit
     pause: stop the clock; freeze time; hold on; unpause; stop everything; start; resume the simulation
     slower: slow down; too fast; slow the animation
     faster: speed up; hurry up; go faster; speed up time
