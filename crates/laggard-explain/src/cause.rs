@@ -32,6 +32,7 @@ mod loss;
 mod observation;
 mod parting;
 mod past;
+mod repeats;
 mod replies;
 mod rule;
 mod standing_faults;

@@ -9,7 +9,8 @@
 use std::sync::Arc;
 
 use laggard_run::{
-    LoggedCommand, Timeline,
+    CommandSource, LoggedCommand, Timeline,
+    check::run_history::Point,
     script::{DEFAULT_LIMIT, RunTarget},
 };
 use laggard_sim::{
@@ -38,15 +39,15 @@ pub(crate) struct OriginalCommand {
 
 #[derive(Debug, Clone, Copy)]
 struct OriginalAnswer {
-    /// The index of the command that submitted the operation.
-    command: usize,
+    /// The number of operations that began before this one.
+    operation: usize,
     time: SimTime,
 }
 
 impl OriginalCommand {
     /// Returns the commands of `run` up to its playhead, or `None` if some are forgotten or they
     /// are too many.
-    pub(crate) fn all(run: &Timeline) -> Option<Arc<[Self]>> {
+    pub(crate) fn all(run: &Timeline) -> Option<Vec<Self>> {
         let log = &run.log()[..run.applied_commands()];
         if run.pruned().is_some() || log.len() > MAX_COMMANDS {
             return None;
@@ -58,19 +59,77 @@ impl OriginalCommand {
                 follows: Vec::new(),
             })
             .collect();
-        for (command, logged) in log.iter().enumerate() {
-            if matches!(logged.command, Command::Submit(_))
-                && let Some(end) = run.history().operation(logged.op)?.returned
-            {
+        let operations = log
+            .iter()
+            .filter(|it| matches!(it.command, Command::Submit(_)));
+        for (operation, logged) in operations.enumerate() {
+            if let Some(end) = run.history().operation(logged.op)?.returned {
                 let next = log.partition_point(|other| other.position.step < end.position.step);
                 if let Some(next) = commands.get_mut(next) {
                     let time = end.time();
-                    next.follows.push(OriginalAnswer { command, time });
+                    next.follows.push(OriginalAnswer { operation, time });
                 }
             }
         }
-        Some(commands.into())
+        Some(commands)
     }
+}
+
+/// Moves the settings that the user has changed after the last operation before the first one, and
+/// leaves out the changes that they replace. Whoever tries a fix and asks again means the same
+/// operations with that fix. Returns true if there were such settings.
+pub(crate) fn apply_late_settings_first(commands: &mut Vec<OriginalCommand>) -> bool {
+    let is_operation = |it: &OriginalCommand| matches!(it.logged.command, Command::Submit(_));
+    let Some(last) = commands.iter().rposition(is_operation) else {
+        return false;
+    };
+    let late: Vec<LoggedCommand> = (commands[last..].iter())
+        .map(|original| original.logged.clone())
+        .filter(is_typed_setting)
+        .collect();
+    let first = commands.iter().position(is_operation).unwrap_or(last);
+    let opening = commands[first].logged.clone();
+    if late.is_empty() {
+        return false;
+    }
+
+    // A command that is left out passes on the answers for which it would have waited.
+    let mut rest = commands.split_off(first);
+    rest[0].logged.events_before = Some(0);
+    let mut events_before = opening.events_before;
+    for logged in &late {
+        commands.push(OriginalCommand {
+            logged: LoggedCommand {
+                position: opening.position,
+                events_before: events_before.replace(0),
+                ..logged.clone()
+            },
+            follows: Vec::new(),
+        });
+    }
+    let mut follows = Vec::new();
+    for mut original in rest {
+        follows.append(&mut original.follows);
+        let logged = &original.logged;
+        if !late
+            .iter()
+            .any(|it| it == logged || it.command.replaces(&logged.command))
+        {
+            original.follows = std::mem::take(&mut follows);
+            commands.push(original);
+        }
+    }
+    true
+}
+
+fn is_typed_setting(logged: &LoggedCommand) -> bool {
+    let is_setting = match logged.command {
+        Command::Set(_) | Command::SetLink { .. } => true,
+        // A client that has only moved to another replica keeps its settings.
+        Command::SetClient { ref change, .. } => change.node.is_none(),
+        _ => false,
+    };
+    is_setting && matches!(logged.cause, CommandSource::Key(_))
 }
 
 /// What the next command needs.
@@ -89,8 +148,10 @@ pub(crate) enum CommandPoll {
 pub(crate) struct CommandRunner {
     commands: Arc<[OriginalCommand]>,
     pacing: Pacing,
-    /// For each command that was given, the id of the operation that it has submitted, if any.
-    given: Vec<OperationId>,
+    /// The index of the next command.
+    next: usize,
+    /// The ids of the operations so far.
+    operations: Vec<OperationId>,
     /// How much later than in the original the next command comes.
     delay: SimDuration,
     /// True if a command has waited for an operation that then succeeded.
@@ -104,7 +165,8 @@ impl CommandRunner {
         Self {
             commands,
             pacing,
-            given: Vec::new(),
+            next: 0,
+            operations: Vec::new(),
             delay: SimDuration::ZERO,
             has_waited: false,
             events: (SimTime::ZERO, 0),
@@ -129,7 +191,7 @@ impl CommandRunner {
 
     /// Gives the next command if it is due.
     pub(crate) fn poll(&mut self, timeline: &mut Timeline) -> CommandPoll {
-        let index = self.given.len();
+        let index = self.next;
         let commands = Arc::clone(&self.commands);
         let Some(next) = commands.get(index) else {
             return CommandPoll::Finished;
@@ -137,12 +199,16 @@ impl CommandRunner {
         if let Some(target) = self.obstacle(next, timeline) {
             return CommandPoll::Pending(target);
         }
-        self.given.push(timeline.simulation().next_op());
+        self.next += 1;
         self.events = (timeline.position().time, 0);
         let logged = &next.logged;
+        let is_operation = matches!(logged.command, Command::Submit(_));
+        if is_operation {
+            self.operations.push(timeline.simulation().next_op());
+        }
         // Any other command may have become impossible, such as the crash of a replica that is down.
         match timeline.apply_in_place_of(logged.command.clone(), logged) {
-            Err(_) if matches!(logged.command, Command::Submit(_)) => CommandPoll::Refused,
+            Err(_) if is_operation => CommandPoll::Refused,
             _ => CommandPoll::Given(index),
         }
     }
@@ -152,13 +218,13 @@ impl CommandRunner {
         let now = timeline.position().time;
         if self.pacing == Pacing::KeepsOrder {
             for answer in &next.follows {
-                let op = self.given[answer.command];
+                let op = self.operations[answer.operation];
                 let Some(operation) = timeline.history().operation(op) else {
                     continue;
                 };
                 // A client without a timeout may never get its answer.
                 let deadline = operation.invoked.time() + DEFAULT_LIMIT;
-                let end = operation.returned.map_or(deadline, |end| end.time());
+                let end = operation.returned.map_or(deadline, Point::time);
                 if operation.returned.is_none() && now < deadline {
                     return Some(RunTarget::Operation { op, deadline });
                 }

@@ -5,7 +5,7 @@
 //! | attack | games |
 //! |-|-|
 //! | losses | every combination of lost messages, in a leaderless cluster or of a cache |
-//! | faults | one partition or crash of each replica before each event, which outlasts a failover |
+//! | faults | one partition or crash of each replica before each event, which outlasts a failover; or one promotion, if only an operator can fail over |
 //! | losses at fixed times | the losses again, if a late success has delayed a command in them |
 //!
 //! An anomaly is called impossible only if all of them have ended, and the run has no [`Gap`].
@@ -17,7 +17,10 @@ pub(crate) mod risk;
 use std::sync::Arc;
 
 use laggard_run::Timeline;
-use laggard_sim::scenario::{MoveKind, MoveRule, TurnKind};
+use laggard_sim::{
+    action::{ClusterSettings, FailoverMode},
+    scenario::{MoveKind, MoveRule, TurnKind},
+};
 
 use self::{
     gap::Gap,
@@ -25,7 +28,7 @@ use self::{
     risk::Risk,
 };
 use crate::{
-    commands::{CommandRunner, OriginalCommand, Pacing},
+    commands::{CommandRunner, OriginalCommand, Pacing, apply_late_settings_first},
     run::{GameRules, GameRun},
     search::GameSearch,
 };
@@ -64,6 +67,8 @@ pub struct RiskSearch {
     games: u64,
     /// True if a late success has delayed a command in some game with losses.
     has_waited: bool,
+    /// True if settings that were changed after the last operation apply to all operations.
+    has_moved_settings: bool,
 }
 
 impl RiskSearch {
@@ -81,6 +86,7 @@ impl RiskSearch {
             reserve: 0,
             games: 0,
             has_waited: false,
+            has_moved_settings: false,
         };
         search.refusal = search.prepare(run).err();
         search
@@ -95,7 +101,9 @@ impl RiskSearch {
         if simulation.has_had_workload() {
             return Err("No other runs were tried, because this one has random traffic.");
         }
-        self.commands = OriginalCommand::all(run).ok_or(TOO_LONG)?;
+        let mut commands = OriginalCommand::all(run).ok_or(TOO_LONG)?;
+        self.has_moved_settings = apply_late_settings_first(&mut commands);
+        self.commands = commands.into();
         self.gap = Gap::of_run(run, &self.commands);
         if self.gap == Some(Gap::RandomLoss) {
             return Err("No other runs were tried, because this network loses messages at random.");
@@ -106,7 +114,11 @@ impl RiskSearch {
             .map(RiskAnswer::searching)
             .collect();
         if self.answers.is_empty() {
-            return Err("To learn what could go wrong, first write a value and read it.");
+            return Err(if simulation.scenario().script.is_empty() {
+                "To learn what could go wrong, first write a value and read it."
+            } else {
+                "To learn what could go wrong, first write a value, or play a step that does."
+            });
         }
         self.present = (self.answers.iter().map(|answer| answer.risk))
             .filter(|risk| risk.occurs_in(run) == Some(true))
@@ -166,6 +178,10 @@ impl RiskSearch {
             answers: self.answers.clone(),
             closing: match self.refusal {
                 Some(why) => why.to_owned(),
+                None if self.has_moved_settings => {
+                    let untried = untried_text(self.gap);
+                    format!("These runs have your latest settings from the start. {untried}")
+                }
                 None => untried_text(self.gap),
             },
         }
@@ -184,7 +200,7 @@ impl RiskSearch {
         self.active = Some((attack, GameSearch::new(start, budget)));
     }
 
-    /// Allows one partition or crash. It lasts beyond the last command, and beyond a failover.
+    /// Allows one promotion, partition or crash. The latter two last beyond the last command, and beyond a failover.
     fn fault_rules(&self) -> GameRules {
         let simulation = self.start.simulation();
         let settings = simulation.settings();
@@ -198,9 +214,16 @@ impl RiskSearch {
             amount: 0,
             text: None,
         };
+        let mut moves = vec![rule(MoveKind::Partition), rule(MoveKind::Crash)];
+        if fails_over_by_hand(settings) {
+            moves.push(MoveRule {
+                duration: None,
+                ..rule(MoveKind::Promote)
+            });
+        }
         GameRules {
             max_moves: 1,
-            moves: vec![rule(MoveKind::Partition), rule(MoveKind::Crash)],
+            moves,
             turns: vec![TurnKind::Story, TurnKind::Data, TurnKind::Messages],
         }
     }
@@ -216,7 +239,7 @@ impl RiskSearch {
             match risk.occurs_in(&game.timeline) {
                 Some(true) => {
                     *answer = RiskAnswer::can(risk, game);
-                    if is_first && self.present.contains(&risk) {
+                    if is_first && !self.has_moved_settings && self.present.contains(&risk) {
                         answer.text = "has happened in this run".into();
                     }
                 }
@@ -263,6 +286,13 @@ impl RiskSearch {
 }
 
 const TOO_LONG: &str = "No other runs were tried, because this one is too long.";
+
+fn fails_over_by_hand(settings: &ClusterSettings) -> bool {
+    match settings.primary() {
+        Some(policy) => policy.failover == FailoverMode::Manual && policy.regions.is_none(),
+        None => settings.sql().is_some_and(|sql| sql.patroni.is_none()),
+    }
+}
 
 fn is_open(answer: &RiskAnswer) -> bool {
     matches!(answer.finding, Finding::Searching)

@@ -20,6 +20,7 @@ use super::{
     line::{CauseLine, Event, LineBasis, Role},
     observation::{Observation, has_write},
     past::{last_step_facts, notable_facts, run_at},
+    repeats::fold_repeated_drops,
     standing_faults::duration_of,
     words::{Question, RunWords, Write},
 };
@@ -315,7 +316,7 @@ impl<'a> CauseBuilder<'a> {
             (line.position(), rank)
         });
         lines.dedup_by_key(|line| line.to_string());
-        lines
+        fold_repeated_drops(lines, &self.facts)
     }
 
     /// Returns the fact that reports a command. It may come later than the command, but only while

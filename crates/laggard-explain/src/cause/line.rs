@@ -72,6 +72,14 @@ impl CauseLine {
         }
     }
 
+    /// Adds a further sentence.
+    pub(super) fn followed_by(self, sentence: &str) -> Self {
+        Self {
+            sentence: self.sentence.then(" ").then(sentence),
+            ..self
+        }
+    }
+
     /// Leaves out each remark on the fact for which `is_known` returns true.
     pub(super) fn shorten(
         &mut self,

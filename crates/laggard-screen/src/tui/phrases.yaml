@@ -173,6 +173,7 @@ wishes:
     <may> wrong|bad|anomaly, <may> go wrong, what <may> go|gone|went wrong|bad, what <may> happen, what else <may> happen, <may> this|that|it happen, <may> it|this|that|anything|something fail|break,
     why safe, why <always> safe|correct|right|work|ok, worst case, counterexample, model check, what risk, was lucky|luck, + <asking> what else anything find
   can a read be stale: >
+    <may> miss own <write>, <may> fail read|see own <write>,
     <may> <stale>, <may> <stale> read|reader, <may> read|reader miss, <may> read|reader miss <write>|update, <may> read|reader wrong <value>, <may> read|reader see past,
     why <always> fresh|latest|newest|consistent, why <always> read|see|get|return fresh|latest|newest|new,
     will|would read|see|get <always> fresh|latest|newest, will|would read|reader <stale>, + <asking> answer result acknowledged own write last

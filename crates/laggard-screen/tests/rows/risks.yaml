@@ -86,3 +86,30 @@
     - keys: 'Esc : "can a write be lost" Enter'
       shows: [could give the answer away]
       lacks: [same operations]
+
+- rule: a setting that is changed after the operations applies to them in the other runs
+  preset: favorite-color
+  steps:
+    - keys: ': "quorum" Enter w (5 s) 2 r (5 s) 3 r (7 s) : "read repair blocking" Enter : "can a read go back" Enter (1 s)'
+      shows: [latest settings from the start]
+      matches: ['► read goes back +cannot happen']
+    - keys: 'Esc : "R=1" Enter : "can a read be stale" Enter (1 s) Enter'
+      shows: [STALE, with message loss]
+
+- rule: reads that overlap get no answer about going back
+  preset: favorite-color
+  steps:
+    - keys: ': "quorum" Enter w (5 s) 2 r 3 r (9 s) : "can a read go back" Enter (1 s)'
+      shows: [two reads by one client in turn]
+
+- rule: where only an operator can fail over, that is tried too
+  preset: "{cluster: {replication: primary}, data: {x: 0}}"
+  steps:
+    - keys: 'w (1 s) : "can a write be lost" Enter (1 s)'
+      matches: ['► lost write +can happen, if . is promoted by hand']
+    - {keys: Enter, shows: [with a failover]}
+
+- rule: a question about one's own write is one about stale reads
+  preset: favorite-color
+  steps:
+    - {keys: 'w (15 s) 2 r : "can I fail to read my own writes?" Enter (1 s)', shows: [► stale read]}

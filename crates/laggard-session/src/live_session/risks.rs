@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use laggard_run::{CommandSource, LoggedCommand, Timeline};
-use laggard_sim::{RunPosition, action::Command};
+use laggard_sim::RunPosition;
 use laggard_solver::{BadRun, RiskReport, RiskSearch};
 use laggard_view::{ClockState, PauseKind, sentences::StatusMessage};
 
@@ -75,7 +75,7 @@ impl LiveSession {
             .go_to(self.script.next, next.timeline.position().time);
         next.refresh_script_view();
 
-        let faults = added_faults(bad, &self.timeline);
+        let faults = bad.faults;
         self.switch_with_undo(next, format!("the run with {faults}"));
         self.notify(StatusMessage::BadRunShown(faults.into()));
     }
@@ -97,22 +97,4 @@ fn with_branch(run: &Timeline, other: &Timeline) -> Timeline {
     copy.branch_off(RunPosition::default());
     while copy.replay_step(&log, other.position()) == Ok(true) {}
     copy
-}
-
-/// Names what `bad` has beyond the commands of `run`, such as `a partition`.
-fn added_faults(bad: &BadRun, run: &Timeline) -> &'static str {
-    let mut own = outages(run);
-    match outages(&bad.timeline).find(|command| own.next() != Some(command)) {
-        _ if bad.moves == 0 => "no further fault",
-        Some(Command::Partition { .. }) => "a partition",
-        Some(_) => "a crash",
-        None => "message loss",
-    }
-}
-
-/// Returns the partitions and the faults of replicas up to the playhead.
-fn outages(run: &Timeline) -> impl Iterator<Item = &Command> {
-    let applied = run.log().iter().take(run.applied_commands());
-    let commands = applied.map(|logged| &logged.command);
-    commands.filter(|command| matches!(command, Command::Partition { .. } | Command::Fault(..)))
 }

@@ -55,6 +55,8 @@ pub struct BadRun {
     pub timeline: Timeline,
     /// The number of added faults. The repeats of a lost message do not count.
     pub moves: usize,
+    /// Their kind, such as `a partition`.
+    pub faults: &'static str,
 }
 
 impl RiskAnswer {
@@ -71,6 +73,13 @@ impl RiskAnswer {
         let bad_run = BadRun {
             timeline: up_to_anomaly(&game.timeline, risk),
             moves: game.moves.len(),
+            faults: match first_move(game) {
+                None => "no further fault",
+                Some(MoveKind::Partition) => "a partition",
+                Some(MoveKind::Crash) => "a crash",
+                Some(MoveKind::Promote) => "a failover",
+                Some(_) => "message loss",
+            },
         };
         Self {
             risk,
@@ -107,13 +116,16 @@ impl RiskAnswer {
 pub(super) fn untried_text(gap: Option<Gap>) -> String {
     let first = match gap {
         None => "late messages",
-        Some(Gap::Stream) => "two faults, delays",
+        Some(Gap::Stream | Gap::Beliefs) => "two faults, delays",
         Some(Gap::RandomLoss | Gap::RandomDelays | Gap::RandomChoices) => "other seeds",
-        Some(Gap::Beliefs) => "long outages, delays",
         Some(Gap::Clients) => "lost answers, delays",
         Some(Gap::Budget) => "more losses, delays",
     };
     format!("Not tried: {first}, wrong clocks, lost disks, other operations.")
+}
+
+fn first_move(game: &GameRun) -> Option<MoveKind> {
+    Some(game.rules.moves[game.moves.first()?.game_move.rule].kind)
 }
 
 fn condition_text(game: &GameRun) -> String {
@@ -121,25 +133,20 @@ fn condition_text(game: &GameRun) -> String {
         return "can happen, if this run goes on as it is".into();
     };
     let has_repeats = game.losses.as_ref().is_some_and(|it| it.has_lost_repeats);
-    let kind = game.rules.moves[first.game_move.rule].kind;
-    let condition = match first.game_move.replica {
-        Some(replica) => {
-            let name = game.timeline.simulation().names().node(replica).to_owned();
-            let time = first.position.time;
-            if kind == MoveKind::Crash {
-                format!("{name} crashes at {time}")
-            } else {
-                format!("{name} is cut off at {time}")
-            }
+    let condition = if let Some(replica) = first.game_move.replica {
+        let name = game.timeline.simulation().names().node(replica).to_owned();
+        match first_move(game) {
+            Some(MoveKind::Crash) => format!("{name} crashes"),
+            Some(MoveKind::Promote) => format!("{name} is promoted by hand"),
+            _ => format!("{name} is cut off"),
         }
-        None => {
-            let messages = pluralize(game.moves.len() as u64, "message");
-            match (game.moves.len(), has_repeats) {
-                (1, false) => format!("{messages} is lost"),
-                (1, true) => format!("{messages} and its repeats are lost"),
-                (_, false) => format!("{messages} are lost"),
-                (_, true) => format!("{messages} and their repeats are lost"),
-            }
+    } else {
+        let messages = pluralize(game.moves.len() as u64, "message");
+        match (game.moves.len(), has_repeats) {
+            (1, false) => format!("{messages} is lost"),
+            (1, true) => format!("{messages} and its repeats are lost"),
+            (_, false) => format!("{messages} are lost"),
+            (_, true) => format!("{messages} and their repeats are lost"),
         }
     };
     format!("can happen, if {condition}")

@@ -58,7 +58,7 @@ impl Risk {
                 "A stale read needs a read that begins after a write has got its OK."
             }
             Self::ReadGoesBack => {
-                "A read that goes back needs a write, and two reads by one client."
+                "A read that goes back needs a write, and two reads by one client in turn."
             }
             Self::LostWrite => "A lost write needs a write.",
             Self::NotLinearizable => {
@@ -104,33 +104,30 @@ impl Risk {
         let operations = &run.history().operations;
         let reads = || operations.iter().filter(|it| it.act.is_read());
         let writes = || operations.iter().filter(|it| !it.act.is_read());
-        let is_written = |key| writes().any(|write| write.key == key);
+        // The first of two reads may see a write that has not ended, and the second may miss it.
+        let has_reads_in_turn = |is_pair: fn(&RunOperation, &RunOperation) -> bool| {
+            reads().any(|first| {
+                writes().any(|write| write.key == first.key && !succeeds_before(first, write))
+                    && reads()
+                        .any(|second| succeeds_before(first, second) && is_pair(first, second))
+            })
+        };
         match self {
             Self::StaleRead => {
-                reads().any(|read| writes().any(|write| is_acknowledged_before(write, read)))
+                reads().any(|read| writes().any(|write| succeeds_before(write, read)))
             }
-            Self::ReadGoesBack => reads().any(|read| {
-                let is_earlier = |other: &RunOperation| {
-                    other.op < read.op && (other.key, other.client) == (read.key, read.client)
-                };
-                is_written(read.key) && reads().any(is_earlier)
-            }),
+            Self::ReadGoesBack => has_reads_in_turn(|first, second| first.client == second.client),
             Self::LostWrite => writes().next().is_some(),
-            Self::NotLinearizable => {
-                Self::StaleRead.fits(run)
-                    || reads().any(|read| {
-                        let others = operations.iter().filter(|other| other.key == read.key);
-                        is_written(read.key) && others.count() > 2
-                    })
-            }
+            Self::NotLinearizable => Self::StaleRead.fits(run) || has_reads_in_turn(|_, _| true),
         }
     }
 }
 
-fn is_acknowledged_before(write: &RunOperation, read: &RunOperation) -> bool {
-    write.key == read.key
-        && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
-        && write
+/// Returns true if `earlier` has succeeded before `later` began, and both concern one key.
+fn succeeds_before(earlier: &RunOperation, later: &RunOperation) -> bool {
+    earlier.key == later.key
+        && earlier.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+        && earlier
             .returned
-            .is_some_and(|end| end.position.step <= read.invoked.position.step)
+            .is_some_and(|end| end.position.step < later.invoked.position.step)
 }

@@ -786,7 +786,9 @@ impl<'a> Canvas<'a> {
         let rows = [Length(risks.height(area.width)), Length(gap), Fill(1)];
         let [top, _, rest] = Layout::vertical(rows).areas(area);
         risks.render(top, self.buffer, &mut self.frame);
-        if let Some(panel) = below.filter(|_| rest.height > 1) {
+        if let Some(panel) = below
+            && rest.height > 1
+        {
             self.draw_panel(panel, rest);
         }
     }
