@@ -41,3 +41,30 @@ script:
 
 # What must be true in the end, when everything has come to rest.
 expect: [converged, {stale_reads: 1}]
+
+# Copy what you need from this second preset. It has levels, a fault, data types and claims.
+#
+#   title: What else a preset can say
+#   cluster:
+#     replicas: [oslo, lima, rome]           # or {name: rome, clock: {skew: 5s}}
+#     conflicts: last_write_wins             # or siblings (leave it out under a primary)
+#     replication:                           # or {primary: {at: oslo, acks: 1, failover: {after: 5s}}}
+#       leaderless: {n: all, write: 2, read: quorum, read_repair: blocking, anti_entropy: after_fault}
+#   network:
+#     latency: 80ms                          # or {median: 20ms, p99: 200ms}
+#     links: [{between: [oslo, rome], latency: 300ms}]
+#   clients: [{name: ann, at: oslo, guarantees: [read_your_writes]}, {name: ben, at: rome}]
+#   data: {photo: cat, likes: {counter: 0}, cart: {set: [tea]}}
+#   script:
+#     - partition: [[oslo, lima], [rome]]    # or crash: rome
+#     - write: {by: ann, key: photo, value: dog}
+#     - increment: {by: ann, key: likes}
+#     - add: {by: ann, key: cart, value: jam}
+#     - pause: 2s                            # A step takes no time, so a fault needs a pause.
+#     - read: {by: ben, key: photo, level: one}
+#       claim: {read: last, returns: cat}
+#     - heal: all                            # or restart: rome
+#     - until: converged
+#     - read: {by: ann, at: rome, key: likes}
+#       claim: {read: last, returns: 1}
+#   expect: [converged, {lost_writes: 0}, {upholds: read_your_writes}, {not: {history: linearizable}}]

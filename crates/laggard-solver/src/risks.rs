@@ -57,6 +57,8 @@ pub struct RiskSearch {
     /// The risks that the given run has already.
     present: Vec<Risk>,
     gap: Option<Gap>,
+    /// The number of reads in the given run.
+    reads: usize,
     /// The given run at its beginning.
     start: Timeline,
     commands: Arc<[OriginalCommand]>,
@@ -80,6 +82,7 @@ impl RiskSearch {
             undecided: Vec::new(),
             present: Vec::new(),
             gap: None,
+            reads: 0,
             start: run.restarted(),
             commands: Arc::from([]),
             active: None,
@@ -108,6 +111,8 @@ impl RiskSearch {
         if self.gap == Some(Gap::RandomLoss) {
             return Err("No other runs were tried, because this network loses messages at random.");
         }
+        let operations = run.history().operations.iter();
+        self.reads = operations.filter(|it| it.act.is_read()).count();
         let risks = Risk::ALL.into_iter();
         self.answers = risks
             .filter(|risk| risk.fits(run))
@@ -179,10 +184,10 @@ impl RiskSearch {
             closing: match self.refusal {
                 Some(why) => why.to_owned(),
                 None if self.has_moved_settings => {
-                    let untried = untried_text(self.gap);
+                    let untried = untried_text(self.gap, self.reads);
                     format!("These runs have your latest settings from the start. {untried}")
                 }
-                None => untried_text(self.gap),
+                None => untried_text(self.gap, self.reads),
             },
         }
     }

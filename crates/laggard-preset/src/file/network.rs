@@ -61,12 +61,17 @@ either! {
     }
 }
 
-/// A distribution of delays. Exactly one of these settings is required.
+/// A distribution of delays. Exactly one of these settings is required, apart from `p99`.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DistributionConfig {
     /// A constant delay.
     pub fixed: Option<SimDuration>,
+    /// The delay that half of the messages stay below. With `p99`, it gives a lognormal
+    /// distribution, as in `{median: 20ms, p99: 2s}`.
+    pub median: Option<SimDuration>,
+    /// The delay that 99% of the messages stay below. Used together with `median`.
+    pub p99: Option<SimDuration>,
     /// A uniform distribution, in which all delays between two durations are equally likely.
     pub uniform: Option<Uniform>,
     /// An exponential distribution, in which most delays are short and some are long.

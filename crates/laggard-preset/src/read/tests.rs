@@ -493,3 +493,21 @@ fn a_long_script_is_read() {
     let yaml = format!("title: Long\nscript:\n{}", steps.repeat(1000));
     assert_eq!(check(&yaml), "fine\n");
 }
+
+#[test]
+fn the_delays_of_a_latency_have_its_median_and_its_p99() {
+    use laggard_sim::{RandomPurpose, Seed};
+
+    for (median, p99) in [(20, 2_000), (80, 90), (5, 5)] {
+        let text = format!("network: {{latency: {{median: {median}ms, p99: {p99}ms}}}}");
+        let scenario = crate::parse("test", text.as_bytes()).expect("a valid preset");
+        let delay = &scenario.network.profiles()[0].delay;
+        let mut stream = Seed(1).stream(RandomPurpose::MessageFate, [0, 0]);
+        let mut delays: Vec<_> = (0..100_000).map(|_| delay.sample(&mut stream)).collect();
+        delays.sort_unstable();
+        for (rank, millis) in [(50_000, median), (99_000, p99)] {
+            let ratio = delays[rank].as_nanos_f64() / (f64::from(millis) * 1e6);
+            assert!((0.93..1.07).contains(&ratio), "{text}: {ratio} at {rank}");
+        }
+    }
+}

@@ -234,6 +234,8 @@ impl PresetResolver<'_> {
     ) -> LatencyDistribution {
         if let Some(fixed) = &distribution.fixed {
             LatencyDistribution::Fixed(self.span(*fixed, &at.key("fixed")))
+        } else if let (Some(median), Some(p99)) = (distribution.median, distribution.p99) {
+            self.with_percentiles(median, p99, at)
         } else if let Some(uniform) = &distribution.uniform {
             let at = at.key("uniform");
             let min = self.span(uniform.min, &at.key("min"));
@@ -290,6 +292,43 @@ impl PresetResolver<'_> {
             }
             NO_DELAY
         }
+    }
+
+    /// Returns the lognormal distribution with this median and this 99th percentile.
+    fn with_percentiles(
+        &mut self,
+        median: SimDuration,
+        p99: SimDuration,
+        at: PathRef,
+    ) -> LatencyDistribution {
+        /// The 99th percentile of the standard normal distribution.
+        const DEVIATIONS: f64 = 2.326_347_874_040_841;
+        let median = self.span(median, &at.key("median"));
+        let p99 = self.span(p99, &at.key("p99"));
+        if p99 == median {
+            return LatencyDistribution::Fixed(median);
+        }
+        let sigma = libm::log(p99.as_nanos_f64() / median.as_nanos_f64()) / DEVIATIONS;
+        if (0.0..=MAX_SIGMA).contains(&sigma) {
+            return LatencyDistribution::Lognormal { median, sigma };
+        }
+        let (key, message) = if p99 < median {
+            (
+                "p99",
+                format!("a p99 of {p99} is less than the median of {median}"),
+            )
+        } else {
+            (
+                "median",
+                format!("a median of {median} is too small for a p99 of {p99}"),
+            )
+        };
+        self.add_error(
+            &at.key(key),
+            message,
+            "write, for example, `{median: 20ms, p99: 2s}`",
+        );
+        NO_DELAY
     }
 
     fn mixture(&mut self, parts: &[MixtureComponent], at: PathRef) -> LatencyDistribution {

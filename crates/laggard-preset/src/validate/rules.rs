@@ -81,20 +81,31 @@ pub(crate) fn constraints(name: &str) -> &'static [KeyConstraint] {
                 of: &["apply"],
             },
         ],
-        "DistributionConfig" => &[ExactlyOne {
-            what: "distribution",
-            of: &[
-                "fixed",
-                "uniform",
-                "exponential",
-                "normal",
-                "lognormal",
-                "pareto",
-                "mixture",
-                "empirical",
-                "measured",
-            ],
-        }],
+        "DistributionConfig" => &[
+            ExactlyOne {
+                what: "distribution",
+                of: &[
+                    "fixed",
+                    "median",
+                    "uniform",
+                    "exponential",
+                    "normal",
+                    "lognormal",
+                    "pareto",
+                    "mixture",
+                    "empirical",
+                    "measured",
+                ],
+            },
+            OnlyWith {
+                keys: &["median"],
+                of: &["p99"],
+            },
+            OnlyWith {
+                keys: &["p99"],
+                of: &["median"],
+            },
+        ],
         "TypedInitialValue" => &[
             ExactlyOne {
                 what: "kind of data",

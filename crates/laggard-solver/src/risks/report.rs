@@ -113,7 +113,7 @@ impl RiskAnswer {
 }
 
 /// Returns the line that names what was not tried.
-pub(super) fn untried_text(gap: Option<Gap>) -> String {
+pub(super) fn untried_text(gap: Option<Gap>, reads: usize) -> String {
     let first = match gap {
         None => "late messages",
         Some(Gap::Stream | Gap::Beliefs) => "two faults, delays",
@@ -121,7 +121,12 @@ pub(super) fn untried_text(gap: Option<Gap>) -> String {
         Some(Gap::Clients) => "lost answers, delays",
         Some(Gap::Budget) => "more losses, delays",
     };
-    format!("Not tried: {first}, wrong clocks, lost disks, other operations.")
+    // With one read, even quorums that are not linearizable get "cannot happen".
+    if reads == 1 {
+        format!("Not tried: a second read, {first}, wrong clocks, lost disks.")
+    } else {
+        format!("Not tried: {first}, wrong clocks, lost disks, other operations.")
+    }
 }
 
 fn first_move(game: &GameRun) -> Option<MoveKind> {
