@@ -69,16 +69,33 @@ fn condition_of(candidate: &Item) -> Result<Item, Mistake> {
         let expected = "an outcome with `choice`, `when` and `say`";
         return Err(wrong_kind(expected, value).at(origin.clone()));
     }
-    let always = entry("elapsed", 0.into());
-    let when = &value["when"];
-    let value = match when["equal"].as_sequence().map(Vec::as_slice) {
-        Some([left, right]) if left == right => always,
-        Some([_, _]) => entry("not", always),
-        _ if when.is_null() => always,
-        _ => when.clone(),
+    let value = match &value["when"] {
+        Value::Null => constant(true),
+        when => with_equals_decided(when),
     };
     let origin = origin.key("when");
     Ok(Item { value, origin })
+}
+
+/// Replaces each `equal` in `condition`, at any depth, by its result.
+fn with_equals_decided(condition: &Value) -> Value {
+    if let Some([left, right]) = condition["equal"].as_sequence().map(Vec::as_slice) {
+        return constant(left == right);
+    }
+    match condition {
+        Value::Sequence(parts) => parts.iter().map(with_equals_decided).collect(),
+        Value::Mapping(tests) => {
+            let decided = |(key, test): (&Value, _)| (key.clone(), with_equals_decided(test));
+            Value::Mapping(tests.iter().map(decided).collect())
+        }
+        other => other.clone(),
+    }
+}
+
+/// Returns a condition of a preset that always has this `truth`.
+fn constant(truth: bool) -> Value {
+    let always = entry("elapsed", 0.into());
+    if truth { always } else { entry("not", always) }
 }
 
 struct Search<'a> {

@@ -11,6 +11,7 @@ mod build;
 mod comments;
 mod deserializer;
 mod disk;
+mod json_escapes;
 mod path;
 mod short_forms;
 mod syntax_mistakes;

@@ -5,15 +5,17 @@
 
 mod correction;
 mod document_error;
+mod name_list;
 mod render;
 mod report;
 
-pub(crate) use correction::{CorrectedValue, Correction, Corrections};
+pub(crate) use correction::{CorrectedValue, Correction, Corrections, TrialOutcome};
 pub use document_error::{DocumentError, DocumentErrors, RelatedRange, SourceFile, SourceRange};
 pub(crate) use document_error::{MAX_PROBLEMS, suggestion};
 pub use laggard_sim::units::nearest;
 pub(crate) use laggard_sim::units::normalized;
 pub use laggard_support::text::quoted;
+pub(crate) use name_list::list_names;
 pub(crate) use render::MAX_SHOWN;
 pub use render::{RenderStyle, ReportLine};
 pub use report::ErrorCollector;

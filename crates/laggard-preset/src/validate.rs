@@ -7,7 +7,7 @@ pub(crate) mod alternative;
 pub(crate) mod rules;
 pub(crate) mod spelling;
 
-use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
+use std::collections::BTreeMap;
 
 use laggard_sim::{SharedSort, units::UnitError};
 use serde_json::Value as Json;
@@ -15,31 +15,25 @@ use serde_yaml::Value;
 
 use crate::{
     document::{BorrowedPath, DocumentPath, LocatedValue, NodeContent, PathRef, PathSegment},
-    problem::{Corrections, ErrorCollector, RelatedRange, quoted},
+    problem::{Corrections, ErrorCollector, RelatedRange, list_names, quoted},
     schema::SCHEMA,
     stand_ins,
     suggest::{
+        examples::{ELLIPSIS, example_entry, usual_settings_help, value_for_example},
         foreign_names::ForeignName,
         lightweight_transactions,
         proposals::{for_unknown_key, for_wrong_value, system_of},
         unmodelled_settings::{asks_for_named_caches, unmodelled_shape},
     },
     validate::{
-        alternative::{SchemaAlternative, nouns, setting_names},
+        alternative::{SchemaAlternative, alternatives_of, nouns, setting_names},
         rules::{
-            KeyConstraint,
+            ACTIONS, KeyConstraint,
             KeyConstraint::{AtMostOne, ExactlyOne, OneUnless, OnlyWith, RequiresOne},
             constraints,
         },
     },
 };
-
-type Alternatives = Rc<[SchemaAlternative<'static>]>;
-
-thread_local! {
-    /// The alternatives of each subschema, by its address. All presets visit the same subschemas.
-    static ALTERNATIVES: RefCell<BTreeMap<*const Json, Alternatives>> = RefCell::default();
-}
 
 /// Reports every value of the document that does not fit the schema.
 pub(crate) fn check(report: &mut ErrorCollector<'_>) {
@@ -86,7 +80,7 @@ impl SchemaValidator<'_, '_> {
     }
 
     /// Reports a whole number that does not fit the type into which it will be read.
-    fn check_maximum(&mut self, scalar: &Value, form: &SchemaAlternative<'_>, path: PathRef) {
+    fn check_maximum(&mut self, scalar: &Value, form: &SchemaAlternative<'static>, path: PathRef) {
         let Some(number) = scalar.as_u64() else {
             return;
         };
@@ -132,27 +126,33 @@ impl SchemaValidator<'_, '_> {
             return;
         }
         self.check_required(&present, form, path);
-        self.check_constraints(constraints(form.name), &present, path);
+        self.check_constraints(form, &present, path);
     }
 
-    fn check_constraints(&mut self, rules: &[KeyConstraint], present: &[&str], path: PathRef) {
+    fn check_constraints(
+        &mut self,
+        form: &SchemaAlternative<'static>,
+        present: &[&str],
+        path: PathRef,
+    ) {
+        let rules = constraints(form.name);
         let needs_exactly_one =
             |rule: &KeyConstraint| matches!(rule, ExactlyOne { .. } | OneUnless { .. });
 
         let errors_before = self.report.count();
         for rule in rules.iter().filter(|rule| !needs_exactly_one(rule)) {
-            self.check_constraint(rule, present, path);
+            self.check_constraint(rule, form, present, path);
         }
         // The general rules would only report the same mistake again.
         if self.report.count() > errors_before {
             return;
         }
         for rule in rules.iter().filter(|rule| needs_exactly_one(rule)) {
-            self.check_constraint(rule, present, path);
+            self.check_constraint(rule, form, present, path);
         }
     }
 
-    fn report_unknown_key(&mut self, key: &str, form: &SchemaAlternative<'_>, path: PathRef) {
+    fn report_unknown_key(&mut self, key: &str, form: &SchemaAlternative<'static>, path: PathRef) {
         if self.report.is_full() {
             return;
         }
@@ -178,10 +178,12 @@ impl SchemaValidator<'_, '_> {
         let foreign = ForeignName::of_key(key, &path.path(), &valid, system);
         if let Some(foreign) = foreign.filter(|foreign| !foreign.is_modelled()) {
             let message = foreign.unmodelled_message(key);
-            self.report.add_at_key(path, message).help = Some(foreign.help(system));
+            self.report
+                .add_at_key(path, message)
+                .offer_only(foreign.help(system));
             return;
         }
-        let corrections = for_unknown_key(key, &path.path(), form.schema, document, foreign);
+        let corrections = for_unknown_key(key, &path.path(), form, document, foreign);
         self.report.add_at_key(path, message).offer(corrections);
     }
 
@@ -194,23 +196,39 @@ impl SchemaValidator<'_, '_> {
             || (is_cassandra && is_in_write && ["if", "condition"].contains(&key))
     }
 
-    fn check_required(&mut self, present: &[&str], form: &SchemaAlternative<'_>, path: PathRef) {
+    fn check_required(
+        &mut self,
+        present: &[&str],
+        form: &SchemaAlternative<'static>,
+        path: PathRef,
+    ) {
         for name in form.required.iter().filter_map(Json::as_str) {
             if !present.contains(&name) {
                 let message = format!("{} is missing", quoted(name));
-                let help = description(&form.schema["properties"][name]);
-                self.report.add_in(path, message).help =
-                    help.map(|text| format!("{}: {text}", quoted(name)));
+                let help = self.addition_help(name, path);
+                self.report.add_in(path, message).help = Some(help);
             }
         }
         if (present.len() as u64) < form.min_entries {
-            let names: Vec<String> = setting_names(form.schema).map(quoted).collect();
-            self.report.add_in(path, "a setting is missing").help =
-                Some(format!("give at least one of {}", names.join(", ")));
+            let names: Vec<&str> = setting_names(form.schema).collect();
+            let help = usual_settings_help(form, &names, &path.path(), self.report.document);
+            self.report.add_in(path, "a setting is missing").help = Some(help);
         }
     }
 
-    fn check_constraint(&mut self, rule: &KeyConstraint, present: &[&str], path: PathRef) {
+    /// Returns the help that shows the setting `name`, which the map at `path` lacks.
+    fn addition_help(&self, name: &str, path: PathRef) -> String {
+        let entry = example_entry(&path.path(), name, self.report.document);
+        format!("add it, as in `{entry}`")
+    }
+
+    fn check_constraint(
+        &mut self,
+        rule: &KeyConstraint,
+        form: &SchemaAlternative<'static>,
+        present: &[&str],
+        path: PathRef,
+    ) {
         let has_any = |of: &[&str]| present.iter().any(|key| of.contains(key));
         let given = |of: &[&'static str]| -> Vec<&'static str> {
             of.iter()
@@ -218,40 +236,45 @@ impl SchemaValidator<'_, '_> {
                 .filter(|key| present.contains(key))
                 .collect()
         };
-        let names = |of: &[&str]| {
-            of.iter()
-                .map(|key| quoted(key))
-                .collect::<Vec<_>>()
-                .join(", ")
-        };
         match *rule {
             OneUnless { of, alone, .. } if present.contains(&alone) && !has_any(of) => {}
             ExactlyOne { what, of } | OneUnless { what, of, .. } => match given(of)[..] {
                 [] => {
-                    let problem = self
-                        .report
-                        .add_at_key(path, format!("this names no {what}"));
-                    problem.help = Some(format!("give exactly one of {}", names(of)));
+                    let document = self.report.document;
+                    let help = if present.contains(&"claim") {
+                        let claim = value_for_example(&path.key("claim").path(), document);
+                        format!(
+                            "make the claim a part of the step above, or of a new one: `{{pause: 1s, claim: {claim}}}`"
+                        )
+                    } else {
+                        usual_settings_help(form, of, &path.path(), document)
+                    };
+                    let message = format!("this names no {what}");
+                    self.report.add_at_key(path, message).help = Some(help);
                 }
                 [first, second, ..] => {
-                    self.add_conflict(first, second, &format!("more than one {what}"), path);
+                    let why = format!("more than one {what}");
+                    self.add_conflict([first, second], &why, form, path);
                 }
                 [_] => {}
             },
             RequiresOne { key, of } if present.contains(&key) && !has_any(of) => {
                 let message = format!("`{key}` needs {}", join_with_or(of));
-                self.report.add_at_key(&path.key(key), message);
+                let help = self.addition_help(of[0], path);
+                self.report.add_at_key(&path.key(key), message).help = Some(help);
             }
             RequiresOne { key, .. } if !present.contains(&key) => {}
             AtMostOne { of } | RequiresOne { of, .. } => {
                 if let [first, second, ..] = given(of)[..] {
-                    self.add_conflict(first, second, "they are mutually exclusive", path);
+                    self.add_conflict([first, second], "they are mutually exclusive", form, path);
                 }
             }
             OnlyWith { keys, of } if has_any(keys) && !has_any(of) => {
                 for key in given(keys) {
                     let message = format!("`{key}` only makes sense beside {}", join_with_or(of));
-                    self.report.add_at_key(&path.key(key), message);
+                    let entry = example_entry(&path.path(), of[0], self.report.document);
+                    self.report.add_at_key(&path.key(key), message).help =
+                        Some(format!("leave it out, or add one such as `{entry}`"));
                 }
             }
             OnlyWith { .. } => {}
@@ -259,9 +282,14 @@ impl SchemaValidator<'_, '_> {
     }
 
     /// Reports two keys that exclude each other. The error points at the later one in the file.
-    fn add_conflict(&mut self, first: &str, second: &str, why: &str, path: PathRef) {
+    fn add_conflict(
+        &mut self,
+        mut keys: [&str; 2],
+        why: &str,
+        form: &SchemaAlternative<'static>,
+        path: PathRef,
+    ) {
         let document = self.report.document;
-        let mut keys = [first, second];
         let key_range = |key: &str| document.key_range(&path.key(key).path());
         keys.shared_sort_by_key(|key| key_range(key).start);
         let [first, second] = keys;
@@ -272,7 +300,20 @@ impl SchemaValidator<'_, '_> {
             range: key_range(first),
             label: "the first".to_owned(),
         });
-        problem.help = Some("keep one of them here".to_owned());
+        let [one, other] = keys.map(|key| {
+            let value = value_for_example(&path.key(key).path(), document);
+            format!("{key}: {value}")
+        });
+        let is_action = |key| ACTIONS.contains(&key);
+        problem.help = Some(match form.name {
+            "StepConfig" if keys.into_iter().all(is_action) => {
+                format!("write two steps: `- {one}` and `- {other}`")
+            }
+            "ConditionFields" => format!(
+                "write two conditions, as in `all: [{{{first}: {ELLIPSIS}}}, {{{second}: {ELLIPSIS}}}]`"
+            ),
+            _ => format!("keep either `{one}` or `{other}`"),
+        });
     }
 
     fn check_list(&mut self, items: &[LocatedValue], schema: &'static Json, path: PathRef) {
@@ -296,10 +337,12 @@ impl SchemaValidator<'_, '_> {
         let count = items.len() as u64;
         if min.is_some_and(|min| count < min) || max.is_some_and(|max| count > max) {
             let wanted = min.or(max).unwrap_or_default();
-            self.report.add_at_value(
-                path,
-                format!("expected a list of {wanted} items, found {count}"),
-            );
+            let message = format!("expected a list of {wanted} items, found {count}");
+            let at = path.path();
+            let entry = (at.parent().zip(at.keys().last()))
+                .map(|(map, name)| example_entry(&map, name, self.report.document));
+            self.report.add_at_value(path, message).help =
+                entry.map(|entry| format!("write it like this: `{entry}`"));
         }
     }
 
@@ -320,7 +363,7 @@ impl SchemaValidator<'_, '_> {
         &mut self,
         content: &NodeContent,
         schema: &Json,
-        forms: &[SchemaAlternative<'_>],
+        forms: &[SchemaAlternative<'static>],
         unit_error: Option<UnitError>,
         path: PathRef,
     ) {
@@ -360,7 +403,7 @@ impl SchemaValidator<'_, '_> {
 
         let corrections = Corrections {
             otherwise: help,
-            ..for_wrong_value(content, forms, &path.path())
+            ..for_wrong_value(content, forms, &path.path(), self.report.document)
         };
         if let NodeContent::Scalar(Value::String(text)) = content
             && !corrections.choices.is_empty()
@@ -383,7 +426,11 @@ impl SchemaValidator<'_, '_> {
     }
 
     /// Reports the invalid value at `path` and returns true if it names a feature of a real system.
-    fn reports_foreign_value(&mut self, forms: &[SchemaAlternative<'_>], path: PathRef) -> bool {
+    fn reports_foreign_value(
+        &mut self,
+        forms: &[SchemaAlternative<'static>],
+        path: PathRef,
+    ) -> bool {
         let document = self.report.document;
         let at = path.path();
         let (Some(PathSegment::Key(setting)), Some(value)) = (at.last(), document.scalar_text(&at))
@@ -401,7 +448,9 @@ impl SchemaValidator<'_, '_> {
         };
         // An invalid `system` must be replaced, so the example has to name one.
         let system = system_of(document).or((setting == "system").then_some(&*value));
-        self.report.add_at_value(path, message).help = Some(foreign.help(system));
+        self.report
+            .add_at_value(path, message)
+            .offer_only(foreign.help(system));
         true
     }
 
@@ -409,7 +458,7 @@ impl SchemaValidator<'_, '_> {
     fn syntax_hint(
         &self,
         content: &NodeContent,
-        forms: &[SchemaAlternative<'_>],
+        forms: &[SchemaAlternative<'static>],
         path: PathRef,
     ) -> Option<&'static str> {
         let takes = |kind| forms.iter().any(|form| form.has_type(kind));
@@ -455,7 +504,12 @@ impl SchemaValidator<'_, '_> {
             NodeContent::Map(_) => "a map".to_owned(),
             NodeContent::List(_) => "a list".to_owned(),
             NodeContent::Scalar(Value::Null) => "nothing".to_owned(),
-            NodeContent::Scalar(Value::String(_)) => "text".to_owned(),
+            // Items of a list are told apart, so that each gets a help of its own.
+            NodeContent::Scalar(Value::String(_))
+                if matches!(path.path().last(), Some(PathSegment::Key(_)) | None) =>
+            {
+                "text".to_owned()
+            }
             NodeContent::Scalar(Value::Number(number))
                 if number.as_i64().is_some_and(i64::is_negative) =>
             {
@@ -477,40 +531,6 @@ fn seconds_help(content: &NodeContent, path: &DocumentPath) -> Option<String> {
         .then(|| format!("write `{number}s` for seconds, or `{number}ms` for milliseconds"))
 }
 
-fn alternatives_of(schema: &'static Json) -> Alternatives {
-    ALTERNATIVES.with_borrow_mut(|known| {
-        let forms = known.entry(std::ptr::from_ref(schema)).or_insert_with(|| {
-            let mut forms = Vec::new();
-            collect_alternatives(schema, "Preset", &mut forms);
-            forms.into()
-        });
-        Rc::clone(forms)
-    })
-}
-
-/// Appends every form that a value of `schema` may take, following `$ref`, `anyOf` and `oneOf`.
-fn collect_alternatives(
-    schema: &'static Json,
-    name: &'static str,
-    forms: &mut Vec<SchemaAlternative<'static>>,
-) {
-    if schema.get("x-unit").is_some() {
-        forms.push(SchemaAlternative::new(name, schema));
-    } else if let Some(reference) = schema.get("$ref").and_then(Json::as_str) {
-        let name = reference.rsplit('/').next().unwrap_or_default();
-        collect_alternatives(&SCHEMA["$defs"][name], name, forms);
-    } else if let Some(choices) = ["anyOf", "oneOf"]
-        .iter()
-        .find_map(|many| schema.get(many)?.as_array())
-    {
-        for choice in choices {
-            collect_alternatives(choice, name, forms);
-        }
-    } else {
-        forms.push(SchemaAlternative::new(name, schema));
-    }
-}
-
 /// Returns the first paragraph of the schema's description, on one line.
 fn description(schema: &Json) -> Option<String> {
     let text = schema.get("description")?.as_str()?;
@@ -518,8 +538,8 @@ fn description(schema: &Json) -> Option<String> {
 }
 
 fn join_with_or(of: &[&str]) -> String {
-    of.iter()
-        .map(|key| format!("`{key}`"))
-        .collect::<Vec<_>>()
-        .join(" or ")
+    let names: Vec<String> = of.iter().copied().map(quoted).collect();
+    list_names(&names, names.len())
+        .replace(", ", " or ")
+        .replace(" and ", " or ")
 }

@@ -115,7 +115,7 @@ fn find_with(
     let names = PRESETS.iter().map(|(name, _)| *name);
     Err(DocumentErrors::unreadable(
         argument,
-        problem.did_you_mean(argument, names),
+        problem.did_you_mean(argument, laggard_sim::units::nearest(argument, names)),
     ))
 }
 

@@ -3,6 +3,7 @@
 //! the repository.
 
 mod caches;
+mod conditions;
 mod floods;
 mod gossip;
 mod laws;

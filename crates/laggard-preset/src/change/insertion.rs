@@ -13,7 +13,7 @@ use super::{
     entries::entry_mut,
     error::{ChangeError, ChangeProblem},
 };
-use crate::{problem::suggestion, validate::rules::command_actions};
+use crate::{problem::nearest, validate::rules::command_actions};
 
 /// The [`ScriptStep::text`] of an inserted step is this prefix and the change that inserted it.
 const INSERTED_PREFIX: &str = "--set ";
@@ -86,8 +86,10 @@ impl Insertion {
         let Some(known) = actions.iter().find(|known| **known == action) else {
             return Err(ChangeProblem::UnknownAction {
                 action: action.to_owned(),
-                help: suggestion(action, actions.iter().copied())
-                    .unwrap_or_else(|| "write one as in after.restart={repair: all}".to_owned()),
+                help: nearest(action, actions.iter().copied()).map_or_else(
+                    || "write one as in after.restart={repair: all}".to_owned(),
+                    |near| format!("did you mean `{near}`?"),
+                ),
             });
         };
         let steps = match value {

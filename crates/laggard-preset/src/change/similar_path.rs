@@ -14,7 +14,7 @@ use crate::{
         foreign_names::ForeignName,
         known_paths::{all_paths, paths_of_label},
         lightweight_transactions,
-        misplaced_settings::synonyms,
+        misplaced_settings::all_synonyms,
     },
 };
 
@@ -109,7 +109,7 @@ impl Likeness {
             Some(Self::MisspeltShortForm)
         } else if name == written_name {
             Some(Self::SameName)
-        } else if synonyms(written_name).any(|synonym| synonym == name) {
+        } else if all_synonyms(written_name).any(|synonym| synonym == name) {
             Some(Self::Synonym)
         } else if nearest(written_name, [name]).is_some() {
             Some(Self::MisspeltName)

@@ -11,7 +11,7 @@ use serde_yaml::Value;
 
 use super::{
     ByteRange, DocumentNode, DocumentTree, LocatedValue, MAX_BYTES, MAX_NESTING, MAX_VALUES,
-    NodeContent, SyntaxMistake, find_mistake,
+    NodeContent, SyntaxMistake, find_mistake, json_escapes::without_surrogates,
 };
 use crate::problem::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, quoted};
 
@@ -498,7 +498,7 @@ fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
         let byte = invalid.next().copied().unwrap_or_default();
         (text.len(), format!("byte 0x{byte:02x} is not valid UTF-8"))
     } else {
-        return Ok(source(text));
+        return Ok(source(without_surrogates(text).as_deref().unwrap_or(text)));
     };
 
     let problem = DocumentError::general(message)

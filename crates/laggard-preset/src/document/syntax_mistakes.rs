@@ -266,6 +266,12 @@ fn bad_quoting(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMista
             "a `\\` in this text does not begin a known escape, such as `\\n`",
             help.to_owned(),
         )
+    } else if why.contains("escape code") || why.contains("hexadecimal") {
+        let help = "write the character itself, or its whole code, as in `\\U0001F389`";
+        (
+            "an escape in this text is the code of no character",
+            help.to_owned(),
+        )
     } else if why.contains("quoted scalar") {
         let help = "close the quote, or indent every line of the text deeper than its setting";
         (

@@ -1,5 +1,6 @@
 //! Edits that might fix an error, and the help text that offers them.
 
+use super::name_list::list_names;
 use crate::document::DocumentPath;
 
 /// One edit of a file.
@@ -26,12 +27,8 @@ pub(crate) enum CorrectedValue {
 /// The candidate edits for one error. A candidate passes if applying it causes no new error.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Corrections {
-    /// Weak guesses, which are tried first. If one passes, the help offers only the first that
-    /// passes. If none passes, they are not mentioned.
-    pub guesses: Vec<Correction>,
-    /// Probable fixes, the most likely first. If one passes, the help offers only the first that
-    /// passes. If none passes, the help may explain why the first fix that moves a setting does not
-    /// work.
+    /// Probable fixes, the most likely first. The help offers only the first that passes, and does
+    /// not mention one that fails.
     pub likely: Vec<Correction>,
     /// All keywords that the schema allows in place of the wrong one.
     pub choices: Vec<Correction>,
@@ -45,63 +42,62 @@ pub(crate) struct Corrections {
     pub otherwise: Option<String>,
 }
 
+/// What applying a [`Correction`] to the file leads to.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum TrialOutcome {
+    Passes,
+    /// The moved value is of the right kind, but has mistakes of its own.
+    FailsInside,
+    /// The correction causes the error with this message.
+    Fails(String),
+}
+
 impl Corrections {
-    /// Returns the help text. `trial` returns the message of the error that a correction would
-    /// cause, or `None` if the correction passes.
-    pub(crate) fn help(
+    /// Returns the help text, and the correction if the text offers only one.
+    pub(crate) fn choose(
         &self,
-        mut trial: impl FnMut(&Correction) -> Option<String>,
-    ) -> Option<String> {
-        if let Some(guess) = self.guesses.iter().find(|guess| trial(guess).is_none()) {
-            return Some(guess.help.clone());
+        mut trial: impl FnMut(&Correction) -> TrialOutcome,
+    ) -> (Option<String>, Option<&Correction>) {
+        let mut second_best = None;
+        for correction in &self.likely {
+            match trial(correction) {
+                TrialOutcome::Passes => return (Some(correction.help.clone()), Some(correction)),
+                TrialOutcome::FailsInside => second_best = second_best.or(Some(correction)),
+                TrialOutcome::Fails(_) => {}
+            }
+        }
+        if let Some(correction) = second_best {
+            return (Some(correction.help.clone()), second_best);
         }
 
         let mut refusal = None;
-        for correction in &self.likely {
-            let Some(problem) = trial(correction) else {
-                return Some(correction.help.clone());
-            };
-            if correction.value == CorrectedValue::Moved {
-                refusal.get_or_insert(format!(
-                    "you may mean `{}`, but {problem}",
-                    correction.setting()
-                ));
-            }
-        }
-
         let mut choices = Vec::new();
         for choice in &self.choices {
-            if let Some(problem) = trial(choice) {
-                refusal.get_or_insert(format!("none of the usual words fits here: {problem}"));
+            if let TrialOutcome::Fails(problem) = trial(choice) {
+                refusal.get_or_insert(format!("leave it out, because {problem}"));
             } else {
-                choices.push(&*choice.help);
+                choices.push(choice.help.clone());
             }
         }
 
-        let example = self
-            .examples
-            .iter()
-            .find(|example| trial(example).is_none())
-            .map(|example| example.help.clone());
-        let list = choices.join(", ");
+        let mut examples = self.examples.iter();
+        let example = examples.find(|example| trial(example) == TrialOutcome::Passes);
+        let list = list_names(&choices, choices.len());
         let kinds = self.other_kinds.join(" or ");
         let help = match (choices.len(), example) {
-            (0, example) => return refusal.or(example).or_else(|| self.otherwise.clone()),
-            (_, Some(example)) => format!("the choices here are {list}; or {example}"),
+            (0, Some(example)) if refusal.is_none() => {
+                return (Some(example.help.clone()), Some(example));
+            }
+            (0, _) => return (refusal.or_else(|| self.otherwise.clone()), None),
+            (_, Some(example)) => format!("the choices here are {list}; or {}", example.help),
             (_, None) if !kinds.is_empty() => format!("the choices here are {list}, or {kinds}"),
             (1, None) => format!("the only choice here is {list}"),
             (_, None) => format!("the choices here are {list}"),
         };
-        Some(match self.beyond_choices {
+        let help = match self.beyond_choices {
             Some(advice) => format!("{help}; {advice}"),
             None => help,
-        })
-    }
-}
-
-impl Correction {
-    /// Returns the keys of the target without list indices, such as `script.write.at`.
-    fn setting(&self) -> String {
-        self.target.keys().collect::<Vec<_>>().join(".")
+        };
+        (Some(help), None)
     }
 }

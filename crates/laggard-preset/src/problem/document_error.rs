@@ -3,7 +3,10 @@
 use laggard_sim::{SharedSort, units::nearest};
 use laggard_support::text::quoted;
 
-use super::correction::Corrections;
+use super::{
+    correction::{Corrections, TrialOutcome},
+    name_list::{MAX_NAMES, list_names},
+};
 use crate::document::DocumentPath;
 
 /// The number of errors after which the rest of a file is not checked.
@@ -66,9 +69,9 @@ pub struct RelatedRange {
 }
 
 /// The further occurrences of a mistake, in other items of the same list.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Repeats {
-    pub(crate) count: u64,
+    pub(crate) paths: Vec<DocumentPath>,
     /// The line of the first of them.
     pub(crate) next_line: usize,
 }
@@ -88,8 +91,12 @@ pub struct DocumentError {
     pub range: Option<SourceRange>,
     /// Another position that matters, such as the first of two duplicate keys.
     pub related: Option<RelatedRange>,
-    pub(crate) repeats: Option<Repeats>,
-    /// The candidates from which `help` is chosen. They are removed once they have been tried.
+    pub(crate) repeats: Option<Box<Repeats>>,
+    /// Whether the error points at the last key of the path, and not at its value.
+    pub(crate) is_at_key: bool,
+    /// Whether the value names a replica or a client that the file does not declare.
+    pub(crate) is_unknown_name: bool,
+    /// The candidates from which `help` is chosen.
     pub(crate) corrections: Option<Box<Corrections>>,
 }
 
@@ -104,6 +111,8 @@ impl DocumentError {
             range: None,
             related: None,
             repeats: None,
+            is_at_key: false,
+            is_unknown_name: false,
             corrections: None,
         }
     }
@@ -121,24 +130,27 @@ impl DocumentError {
     /// Returns the message, and how often the mistake is repeated.
     pub(super) fn title(&self) -> String {
         let message = &self.message;
-        match self.repeats {
-            None => message.clone(),
-            Some(Repeats {
-                count: 1,
-                next_line,
-            }) => {
-                format!("{message} (and again in line {next_line})")
-            }
-            Some(Repeats { count, next_line }) => {
-                format!("{message} (and {count} more times, from line {next_line} on)")
-            }
+        let Some(Repeats { paths, next_line }) = self.repeats.as_deref() else {
+            return message.clone();
+        };
+        match paths.len() {
+            1 => format!("{message} (and again in line {next_line})"),
+            count => format!("{message} (and {count} more times, from line {next_line} on)"),
         }
     }
 
     /// Sets the help to the most likely of the `corrections`, and keeps them all for a later trial.
     pub(crate) fn offer(&mut self, corrections: Corrections) {
-        self.help = corrections.help(|_| None);
+        self.help = corrections.choose(|_| TrialOutcome::Passes).0;
         self.corrections = Some(Box::new(corrections));
+    }
+
+    /// Sets a help that needs no trial, for a setting without which the rest can be checked.
+    pub(crate) fn offer_only(&mut self, help: String) {
+        self.offer(Corrections {
+            otherwise: Some(help),
+            ..Corrections::default()
+        });
     }
 
     /// Sets the position of the error.
@@ -169,15 +181,18 @@ impl DocumentError {
         self
     }
 
-    /// Sets the help to the `valid` name that is closest to `written`, or to a list of all valid
-    /// names if none is close.
+    /// Sets the help to the `valid` name that is closest to `written`, or to a list of valid
+    /// names if none is close. An earlier help is kept in place of a list that would be cut short.
     #[must_use]
     pub fn did_you_mean<'a>(
         self,
         written: &str,
         valid: impl IntoIterator<Item = &'a str> + Clone,
     ) -> Self {
-        let help = suggestion(written, valid);
+        let is_useful = self.help.is_none()
+            || valid.clone().into_iter().count() <= MAX_NAMES
+            || nearest(written, valid.clone()).is_some();
+        let help = suggestion(written, valid).filter(|_| is_useful);
         Self {
             help: help.or(self.help),
             ..self
@@ -232,11 +247,8 @@ impl DocumentErrors {
     }
 }
 
-/// The largest number of valid names that a help text lists.
-const MAX_NAMES: usize = 24;
-
 /// Returns a help text such as "did you mean `latency`?". If no valid name is close to `written`,
-/// it lists all of them, unless there are too many.
+/// it lists the first few.
 pub(crate) fn suggestion<'a>(
     written: &str,
     valid: impl IntoIterator<Item = &'a str> + Clone,
@@ -244,12 +256,17 @@ pub(crate) fn suggestion<'a>(
     if let Some(near) = nearest(written, valid.clone()) {
         return Some(format!("did you mean `{near}`?"));
     }
-    let names: Vec<String> = valid.into_iter().take(MAX_NAMES + 1).map(quoted).collect();
+    let names: Vec<String> = valid
+        .clone()
+        .into_iter()
+        .take(MAX_NAMES)
+        .map(quoted)
+        .collect();
+    let list = list_names(&names, valid.into_iter().count());
     match names.as_slice() {
         [] => None,
         [only] => Some(format!("the only choice here is {only}")),
-        names if names.len() > MAX_NAMES => None,
-        names => Some(format!("the choices here are {}", names.join(", "))),
+        _ => Some(format!("the choices here are {list}")),
     }
 }
 

@@ -48,10 +48,9 @@ impl<'a> ErrorCollector<'a> {
         path: impl Into<DocumentPath>,
         message: impl Into<String>,
     ) -> &mut DocumentError {
-        self.add(
-            DocumentError::new(path.into(), message),
-            DocumentTree::key_range,
-        )
+        let mut error = DocumentError::new(path.into(), message);
+        error.is_at_key = true;
+        self.add(error, DocumentTree::key_range)
     }
 
     /// Like [`Self::add_at_key`], but the message ends in the words "in PATH", except at the root.
@@ -81,11 +80,13 @@ impl<'a> ErrorCollector<'a> {
         if let Some(index) = self.first_like(&error.path, error.reason()) {
             let next_line = || locate(self.document, &error.path).line;
             let first = &mut self.problems[index];
-            let repeats = first.repeats.get_or_insert_with(|| Repeats {
-                count: 0,
-                next_line: next_line(),
+            let repeats = first.repeats.get_or_insert_with(|| {
+                Box::new(Repeats {
+                    paths: Vec::new(),
+                    next_line: next_line(),
+                })
             });
-            repeats.count += 1;
+            repeats.paths.push(error.path);
         } else if !self.is_full() {
             let range = locate(self.document, &error.path);
             return self.problems.push_mut(error.at(range));

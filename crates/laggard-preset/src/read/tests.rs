@@ -132,7 +132,7 @@ error: expected a whole number or a list, found text
 2 | cluster: {replicas: many}
   |                     ^^^^
   |
-  = help: write it like this: `replicas: [oslo, lima]`
+  = help: write it like this: `replicas: 3`
 
 error: expected a list, found nothing
  --> test.yaml:3:1
@@ -140,7 +140,7 @@ error: expected a list, found nothing
 3 | clients:
   | ^^^^^^^
   |
-  = help: write it like this: `clients: [{name: ann, at: oslo}, {name: ben, at: lima}]`
+  = help: write it like this: `clients: [{name: joe, at: a}]`
 
 error: unknown setting `valu`
  --> test.yaml:5:24
@@ -166,7 +166,7 @@ error: both `say` and `heal` are given: more than one action
   |      |
   |      the first
   |
-  = help: keep one of them here
+  = help: write two steps: `- say: hi` and `- heal: all`
 "
     );
 }
@@ -197,7 +197,7 @@ error: expected true or false, found text
 2 | network: {latency: -80ms, loss: 5, reorder: maybe}
   |                                             ^^^^^
   |
-  = help: `reorder`: Whether a message may overtake an earlier one on the same link. Default: true.
+  = help: write it like this: `reorder: true`
 "
     );
 }
@@ -214,7 +214,7 @@ fn wrong_kinds_say_what_was_expected_and_what_was_found() {
 2 | cluster: {replicas: {a: b}}
   |                     ^^^^^^
   |
-  = help: write it like this: `replicas: [oslo, lima]`
+  = help: write it like this: `replicas: [oslo, lima, rome]`
 
 error: expected a list, found a map
  --> test.yaml:3:10
@@ -222,7 +222,7 @@ error: expected a list, found a map
 3 | clients: {name: alice}
   |          ^^^^^^^^^^^^^
   |
-  = help: write it like this: `clients: [{name: ann, at: oslo}, {name: ben, at: lima}]`
+  = help: write it like this: `clients: [{name: alice}]`
 
 error: expected a map, found text
  --> test.yaml:5:10
@@ -230,7 +230,7 @@ error: expected a map, found text
 5 | network: 80ms
   |          ^^^^
   |
-  = help: `network`: How messages travel. Default: every link takes 80ms and loses nothing.
+  = help: write it like this: `network: {latency: 80ms}`
 "
     );
 }
@@ -248,25 +248,32 @@ fn settings_that_need_each_other_are_reported() {
 3 |   - {at: 3s}
   |     ^^^^^^^^
   |
-  = help: give exactly one of `write`, `read`, `delete`, `increment`, `decrement`, `add`, `remove`, `join`, `leave`, `new_key`, `partition`, `isolate`, `heal`, `repair`, `skew`, `message`, `drop_request`, `drop_answer`, `cache`, `set`, `promote`, `admin`, `workload`, `traffic`, `say`, `predict`, `judge`, `compare`, `goal`, `hint`, `pause`, `until`, `crash`, `stop`, `restart`, `destroy`, `freeze`, `thaw`, `add_replica`, `remove_replica`, `replace_replica`, `cleanup`
+  = help: the choices here are `write`, `read`, `pause`, `partition`, `crash`, `until` and 36 more
+          for example, `write: {by: you, key: x, value: green}`
 
-error: `answer` only makes sense beside `write` or `read` or `delete` or `increment` or `decrement` or `add` or `remove` or `judge`
+error: `answer` only makes sense beside `write` or `read` or `delete` or `increment` or `decrement` or `add` or 2 more
  --> test.yaml:4:14
   |
 4 |   - {say: a, answer: b, within: 3s}
   |              ^^^^^^
+  |
+  = help: leave it out, or add one such as `write: {by: you, key: x, value: green}`
 
 error: `within` only makes sense beside `when` or `until`
  --> test.yaml:4:25
   |
 4 |   - {say: a, answer: b, within: 3s}
   |                         ^^^^^^
+  |
+  = help: leave it out, or add one such as `when: converged`
 
 error: `predict` needs `choices`
  --> test.yaml:5:6
   |
 5 |   - {predict: What?}
   |      ^^^^^^^
+  |
+  = help: add it, as in `choices: {a: blue, b: green}`
 
 error: a setting is missing in `script[4].set`
  --> test.yaml:6:5
@@ -274,25 +281,32 @@ error: a setting is missing in `script[4].set`
 6 |   - set: {}
   |     ^^^
   |
-  = help: give at least one of `access`, `anti_entropy`, `apply`, `at`, `by`, `cache`, `client`, `coordinator`, `duplicate`, `guarantees`, `hints`, `latency`, `latency_percent`, `link`, `loss`, `max_lag`, `min_replicas`, `n`, `on_timeout`, `read`, `read_repair`, `reads_from`, `reorder`, `route`, `semi_sync`, `standby`, `synchronous_commit`, `synchronous_standby_names`, `timeout`, `when_unable`, `write`
+  = help: the choices here are `latency`, `loss`, `write`, `read`, `n`, `link` and 25 more
+          for example, `latency: 80ms`
 
 error: `replica` needs `holds` or `lacks` or `siblings` or `vector`
  --> test.yaml:8:6
   |
 8 |   - {replica: a}
   |      ^^^^^^^
+  |
+  = help: add it, as in `holds: green`
 
 error: `replica` needs `key`
  --> test.yaml:8:6
   |
 8 |   - {replica: a}
   |      ^^^^^^^
+  |
+  = help: add it, as in `key: x`
 
 error: `holds` only makes sense beside `replica` or `cache`
  --> test.yaml:9:6
   |
 9 |   - {holds: 3}
   |      ^^^^^
+  |
+  = help: leave it out, or add one such as `replica: a`
 "
     );
 }
@@ -306,12 +320,16 @@ fn a_link_has_two_ends() {
   |
 2 | network: {links: [{from: a}, {between: [a]}]}
   |                    ^^^^
+  |
+  = help: add it, as in `to: b`
 
 error: expected a list of 2 items, found 1
  --> test.yaml:2:40
   |
 2 | network: {links: [{from: a}, {between: [a]}]}
   |                                        ^^^
+  |
+  = help: write it like this: `between: [a, b]`
 "
     );
 }

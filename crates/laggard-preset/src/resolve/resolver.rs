@@ -146,7 +146,9 @@ impl NameTable {
     ) -> usize {
         self.find(name).unwrap_or_else(|| {
             let message = format!("{complaint} {}", quoted(name));
-            report.add_at_value(at, message).help = suggestion(name, self.iter());
+            let error = report.add_at_value(at, message);
+            error.help = suggestion(name, self.iter());
+            error.is_unknown_name = true;
             0
         })
     }
@@ -197,6 +199,21 @@ impl PresetResolver<'_> {
 
     /// Returns the client called `name`. If there is none, reports an error and returns the first.
     pub(super) fn client(&mut self, name: &str, at: PathRef) -> ClientId {
+        let declared = DocumentPath::root().key("clients");
+        if self.clients.list().len() == 1
+            && self.clients.find(name).is_none()
+            && self.report.document.source_text(&declared).is_none()
+            && name.chars().all(char::is_alphanumeric)
+        {
+            let error = self
+                .report
+                .add_at_value(at, format!("no client is called {}", quoted(name)));
+            error.help = Some(format!(
+                "name all clients at the top of the file: `clients: [{name}]`"
+            ));
+            error.is_unknown_name = true;
+            return ClientId(0);
+        }
         ClientId::at(
             self.clients
                 .look_up(name, "no client is called", &mut self.report, at),

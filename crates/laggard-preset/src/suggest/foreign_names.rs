@@ -52,6 +52,8 @@ pub(crate) struct ForeignName {
     subject: Option<String>,
     #[serde(flatten)]
     advice: Advice,
+    /// The dotted path of the setting that takes the user's value as it is.
+    pub(crate) value_at: Option<String>,
     /// Further lines of the help.
     note: Option<String>,
     /// Settings for the top level of a preset, one on each line.

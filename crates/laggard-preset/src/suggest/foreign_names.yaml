@@ -19,9 +19,16 @@
   modelled: the settings of this system go under `multi_region`
   example: "cluster: {replication: {multi_region: {timeout: 5s}}}"
 - within: data
+  systems: [riak, dynamo, redis, none]
+  local_names: type kind value initial
+  names: counter crdt crdts data_type data_types pn_counter g_set or_set lww_register mv_register
+  modelled: a key's first value under `data` gives it its type
+  example: "data: {color: blue, likes: {counter: 0}, cart: {set: [tea]}}"
+- within: data
   local_names: "*"
   subject: a value with fields
   unmodelled: a key holds text, a whole number, a counter or a set
+  example: "data: {name: Ann, age: 30}"
 - within: replicas
   local_names: of replica_of slave_of follows upstream source parent
   names: cascade cascading chained_replication sub_replica
@@ -54,6 +61,30 @@
 - names: client_timeout socket_timeout command_timeout api_call_timeout
   modelled: a client's `timeout` says how long it waits for an answer
   example: "clients: [{name: ann, timeout: 2s}]"
+- names: every_client*
+  modelled: a file gives each of its `clients` the setting
+  example: "clients: [{name: ann, guarantees: [read_your_writes]}, {name: ben, guarantees: [read_your_writes]}]"
+- systems: [redis, mongodb, none]
+  names: leader follower single_leader
+  value_at: cluster.replication.primary.at
+  values: {replication: leader single_leader leader_follower}
+  modelled: a leader is called `primary`, and is the first replica unless `at` names another
+  example: "cluster: {replication: primary}"
+- systems: [cassandra, riak, dynamo, none]
+  names: levels
+  modelled: a file has one level for `write` and one for `read`, and a step's own `level` replaces it
+  note: with a primary, `acks` says how many followers a write waits for
+  example: "cluster: {replication: {leaderless: {write: quorum, read: quorum}}}"
+- systems: [riak, dynamo, none]
+  names: gossip gossiping epidemic
+  values: {replication: gossip}
+  modelled: with `anti_entropy`, the replicas compare their data at an interval, and the step `repair` does so once
+  example: "cluster: {replication: {leaderless: {anti_entropy: {every: 1s}}}}"
+- systems: [redis, mongodb, none]
+  names: auto_failover automatic_failover
+  values: {failover: "true on yes auto automatic"}
+  modelled: with `election` the members choose a new primary, and `failover` is for monitors such as Sentinel
+  example: "cluster: {replication: {primary: {election: members}}}"
 - names: arbiter arbiter_only
   systems: [mongodb]
   modelled: list the arbiters by name in `cluster.replication.primary.arbiters`
@@ -144,6 +175,7 @@
   names: replication_factor rf simple_strategy replication_strategy
   local_names: class strategy
   values: {replication: simple_strategy}
+  value_at: cluster.replication.leaderless.n
   modelled: the replication factor is `n`, which is one number, or a number for each zone
   example: "cluster: {replication: {leaderless: {n: 3}}}"
 - systems: [cassandra, none]
@@ -160,6 +192,8 @@
 - names: compaction compaction_strategy compaction_throughput*
   subject: a compaction strategy
   unmodelled: compaction only purges tombstones, at the interval `tombstones.compact_every`
+  systems: [cassandra, none]
+  example: "cluster: {replication: {leaderless: {tombstones: {compact_every: 1h}}}}"
 - systems: [cassandra, none]
   names: gc_grace* compaction_interval tombstone_compaction* compact tombstone
   values: {tombstones: "*"}
@@ -291,10 +325,11 @@
     cluster: {replication: primary}
     script: [{promote: b}]
 - systems: [redis, none]
-  names: failover sentinel* redis_sentinel redis_with_sentinel monitor down_after* auto_failover automatic_failover
+  names: failover sentinel* redis_sentinel redis_with_sentinel monitor down_after*
   local_names: monitors quorum
-  values: {system: "*sentinel*", replication: "*sentinel*", failover: "true on yes auto sentinel"}
+  values: {system: "*sentinel*", replication: "*sentinel*", failover: sentinel}
   modelled: Sentinel is `failover` under `primary`, where `after` is its down-after-milliseconds
+  note: "without monitors, `election: members` lets the replicas choose a new primary"
   example: "cluster: {replication: {primary: {failover: {after: 5s, quorum: 2, monitors: [a, b, c]}}}}"
 - names: failover_timeout sentinel_failover_timeout parallel_syncs sentinel_parallel_syncs *reconfig_script notification_script
   unmodelled: the only settings of `failover` are `after`, `quorum` and `monitors`
@@ -384,6 +419,7 @@
   systems: [redis]
   local_names: stream streams
   unmodelled: a key holds text, a whole number, a counter or a set
+  example: "data: {name: Ann, age: 30}"
 - names: table tables table_name table_class create_table collection collections bucket buckets keyspace keyspaces column columns databases key_schema partition_key sort_key hash_key range_key primary_key clustering*
   unmodelled: all keys share one namespace, and each key holds one value
 - names: transact* txn batch batch_write_item batchlog* logged_batch multi exec mset eval lua pipeline begin commit isolation lock unlock redlock

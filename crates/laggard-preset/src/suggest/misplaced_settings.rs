@@ -7,13 +7,16 @@ use serde_json::Value as Json;
 use crate::{
     document::{DocumentPath, PathSegment},
     schema::SCHEMA,
-    suggest::foreign_names::is_same_name,
+    suggest::{foreign_names::is_same_name, screen_words::key_names},
 };
 
 /// Each entry has words that users write, and the settings that they may mean, the most likely
-/// first.
+/// first. The table of settings has further words.
 const SYNONYMS: &[(&[&str], &[&str])] = &[
-    (&["nodes", "servers", "machines", "hosts"], &["replicas"]),
+    (
+        &["hosts", "members", "num_replicas", "replica_count"],
+        &["replicas"],
+    ),
     (
         &[
             "add_node",
@@ -43,30 +46,75 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["dc", "datacenter", "region"], &["zone"]),
     (&["users", "people"], &["clients"]),
     (&["name", "heading"], &["title"]),
+    (&["id"], &["name"]),
     (&["description", "summary"], &["about", "note"]),
     (&["text", "content"], &["value", "say", "about"]),
-    (&["steps", "story", "actions", "events"], &["script"]),
-    (&["initial", "values", "store", "database"], &["data"]),
-    (&["expectations", "assertions", "tests"], &["expect"]),
+    (
+        &[
+            "steps", "story", "actions", "events", "scenario", "timeline",
+        ],
+        &["script"],
+    ),
+    (
+        &[
+            "initial",
+            "initial_data",
+            "initial_state",
+            "values",
+            "store",
+            "database",
+        ],
+        &["data"],
+    ),
+    (
+        &[
+            "expectations",
+            "assertions",
+            "tests",
+            "checks",
+            "claims",
+            "invariants",
+        ],
+        &["expect"],
+    ),
     (&["ask", "question", "quiz", "vote"], &["predict"]),
     (&["answers", "options"], &["choices"]),
     (&["correct", "right", "solution"], &["answer"]),
-    (&["tell", "speak", "print", "show"], &["say"]),
-    (&["assert", "check", "verify"], &["claim"]),
-    (&["wait", "sleep"], &["pause", "after", "latency"]),
+    (
+        &[
+            "tell", "speak", "print", "show", "log", "comment", "caption", "narrate",
+        ],
+        &["say"],
+    ),
+    (
+        &[
+            "assert", "check", "verify", "expect", "expected", "expects", "returns", "result",
+        ],
+        &["claim", "expect"],
+    ),
+    (
+        &["wait", "sleep", "advance", "tick", "run", "run_for"],
+        &["pause", "until", "after"],
+    ),
+    (&["time", "t"], &["at"]),
+    (&["interval", "period"], &["every"]),
+    (&["gossip", "sync", "merge", "anti_entropy"], &["repair"]),
+    (&["clock_skew", "clock_offset", "offset"], &["skew"]),
+    (&["clock_drift"], &["drift"]),
+    (&["reads_at"], &["send_reads_to"]),
+    (&["writes_at"], &["send_writes_to"]),
+    (&["inc"], &["increment"]),
+    (&["element", "member"], &["value"]),
+    (&["delta", "n"], &["amount"]),
     (&["delay", "ping"], &["latency", "pause", "after"]),
     (&["acks", "write_concern"], &["acks", "write"]),
-    (
-        &["time_to_live", "expire", "expires", "expiry", "expiration"],
-        &["ttl"],
-    ),
-    (&["retry", "retries", "idempotent"], &["on_timeout"]),
+    (&["expire", "expires", "expiration"], &["ttl"]),
+    (&["idempotent"], &["on_timeout"]),
     (&["if_not_exists"], &["if_absent"]),
     (
         &["lag", "replication_lag", "replication_delay"],
         &["latency"],
     ),
-    (&["quorums"], &["sloppy"]),
     (&["order"], &["reorder"]),
     (
         &["rpl_semi_sync_master_timeout"],
@@ -88,9 +136,12 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
         ],
         &["apply"],
     ),
-    (&["wait_until", "wait_for"], &["until"]),
-    (&["put", "update", "w"], &["write"]),
-    (&["get", "r"], &["read"]),
+    (
+        &["wait_until", "wait_for", "await", "settle", "converge"],
+        &["until"],
+    ),
+    (&["put", "update"], &["write"]),
+    (&["get"], &["read"]),
     (
         &["cut", "disconnect", "split", "separate", "netsplit"],
         &["partition"],
@@ -98,53 +149,20 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["reconnect", "join_again", "connect"], &["heal"]),
     (&["kill", "fail", "shutdown"], &["crash"]),
     (&["start", "boot", "recover"], &["restart"]),
-    (&["client", "user", "who"], &["by"]),
-    (&["replica", "node", "server", "from", "to"], &["at"]),
-    (&["value", "is", "has", "equals", "contains"], &["holds"]),
+    (&["client", "user", "who", "amount"], &["by"]),
+    (
+        &["replica", "node", "server", "from", "to", "on", "via"],
+        &["at", "replica"],
+    ),
+    (
+        &["value", "is", "has", "equals", "contains"],
+        &["holds", "returns"],
+    ),
     (&["new", "to_value", "item"], &["value"]),
     (&["timeout", "at_most", "limit"], &["within"]),
-    (&["drop", "packet_loss"], &["loss"]),
-    (
-        &["levels", "consistency", "consistency_level"],
-        &["level", "write"],
-    ),
-    (&["copies", "replication_factor", "rf"], &["n"]),
+    (&["drop", "drop_rate", "loss_rate"], &["loss"]),
+    (&["levels", "consistency", "consistency_level"], &["level"]),
 ];
-
-/// An example value for each setting whose shape users often get wrong.
-const EXAMPLES: &[(&str, &str)] = &[
-    (
-        "lesson",
-        "{minutes: 5, predict: what a read returns, rule: Ask more than half.}",
-    ),
-    ("minutes", "5"),
-    ("replicas", "[oslo, lima]"),
-    ("replication", "{primary: {}}"),
-    ("clients", "[{name: ann, at: oslo}, {name: ben, at: lima}]"),
-    ("data", "{color: blue}"),
-    ("script", "[{say: Hello}, {isolate: lima}]"),
-    ("expect", "[converged, {lost_writes: 0}]"),
-    ("write", "{by: ann, key: color, value: green}"),
-    ("read", "{by: ann, key: color}"),
-    ("partition", "[[oslo], [lima]]"),
-    ("isolate", "lima"),
-    ("heal", "all"),
-    ("repair", "all"),
-    ("crash", "lima"),
-    ("restart", "lima"),
-    ("choices", "{a: blue, b: green}"),
-    ("claim", "{replica: lima, key: color, holds: blue}"),
-    ("until", "{replica: lima, key: color, holds: green}"),
-    ("when", "{elapsed: 5s}"),
-];
-
-/// Returns an example value for `setting`, as YAML.
-pub(crate) fn example_value(setting: &str) -> Option<&'static str> {
-    EXAMPLES
-        .iter()
-        .find(|(name, _)| *name == setting)
-        .map(|(_, example)| *example)
-}
 
 /// Returns the settings that an unknown word may mean, the most likely first.
 pub(crate) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
@@ -153,6 +171,12 @@ pub(crate) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
         .find(|(words, _)| words.iter().any(|word| is_same_name(written, word)));
     let names = row.map_or(&[][..], |(_, names)| *names);
     names.iter().copied()
+}
+
+/// Like [`synonyms`], or else the settings that the word means on the screen.
+pub(crate) fn all_synonyms(written: &str) -> impl Iterator<Item = &'static str> {
+    let has_none = synonyms(written).next().is_none();
+    synonyms(written).chain(key_names(written).filter(move |_| has_none))
 }
 
 /// The place where a setting belongs, relative to the map at which the search began.
@@ -178,7 +202,7 @@ impl SettingLocation {
         }
         // These settings describe the map that contains them, so they must not be moved. A `name`
         // deep in the file is not the title of the preset.
-        synonyms(written)
+        all_synonyms(written)
             .filter(|name| !["title", "about", "note", "after"].contains(name))
             .find_map(|name| Self::of_exact_name(name, below, &is_written))
     }
@@ -220,22 +244,28 @@ impl SettingLocation {
     pub(crate) fn target(&self, base: &DocumentPath) -> DocumentPath {
         DocumentPath([base.segments(), &self.path].concat()).key(&self.name)
     }
+}
 
-    /// Returns a help text that says where the setting belongs and shows it there with `value`.
-    pub(crate) fn suggestion(&self, value: &str) -> String {
-        let mut example = format!("{}: {value}", self.name);
-        for segment in self.path.iter().rev() {
-            example = match segment {
-                PathSegment::Key(key) if example.starts_with('[') => format!("{key}: {example}"),
-                PathSegment::Key(key) => format!("{key}: {{{example}}}"),
-                PathSegment::Index(_) => format!("[{{{example}}}]"),
-            };
+/// Returns a help text that shows `value` at `target`, for a setting that stands in the map `here`.
+pub(crate) fn placement_help(here: &DocumentPath, target: &DocumentPath, value: &str) -> String {
+    let below = target.segments().strip_prefix(here.segments());
+    let below = below.filter(|path| !path.is_empty());
+    let path = below.unwrap_or(target.segments());
+    let mut example = value.to_owned();
+    let mut is_entry = false;
+    for segment in path.iter().rev() {
+        if is_entry {
+            example = format!("{{{example}}}");
         }
-        match &self.path[..] {
-            [] => format!("it belongs at the top level of the file, not indented: `{example}`"),
-            [PathSegment::Index(_), ..] => format!("it belongs in a list: `{example}`"),
-            [PathSegment::Key(key), ..] => format!("it belongs under `{key}`: `{example}`"),
-        }
+        (example, is_entry) = match segment {
+            PathSegment::Key(key) => (format!("{key}: {example}"), true),
+            PathSegment::Index(_) => (format!("[{example}]"), false),
+        };
+    }
+    match path {
+        [_] if below.is_some() => format!("write it like this: `{example}`"),
+        [PathSegment::Key(key), _, ..] => format!("it belongs under `{key}`: `{example}`"),
+        _ => format!("it belongs at the top level of the file, not indented: `{example}`"),
     }
 }
 
@@ -306,32 +336,12 @@ mod tests {
     }
 
     #[test]
-    fn every_example_can_be_read() {
-        let world =
-            "cluster: {replicas: [oslo, lima]}\nclients: [{name: ann}]\ndata: {color: blue}\n";
-        for (setting, value) in EXAMPLES {
-            let example = format!("{setting}: {value}");
-            let text = match *setting {
-                "minutes" => format!("{world}lesson: {{{example}, predict: P, rule: R}}\n"),
-                "replicas" | "replication" => format!("cluster: {{{example}}}\n"),
-                "clients" => format!("cluster: {{replicas: [oslo, lima]}}\n{example}\n"),
-                "data" => format!("{example}\n"),
-                "lesson" | "script" | "expect" => format!("{world}{example}\n"),
-                "choices" => format!("script: [{{predict: What?, {example}}}]\n"),
-                "claim" | "when" => format!("{world}script: [{{say: Hello, {example}}}]\n"),
-                _ => format!("{world}script: [{{{example}}}]\n"),
-            };
-            let read = crate::resolve::parse(setting, format!("title: T\n{text}").as_bytes());
-            assert!(read.is_ok(), "{}", read.unwrap_err());
-        }
-    }
-
-    #[test]
     fn a_setting_is_found_where_it_belongs() {
         let schema = schema();
         let suggest = |written: &str| {
+            let root = DocumentPath::root();
             SettingLocation::of(written, &schema, |_| false)
-                .map(|location| location.suggestion("1"))
+                .map(|location| placement_help(&root, &location.target(&root), "1"))
         };
         for (written, location) in [
             ("replicas", "cluster: {replicas: 1}"),

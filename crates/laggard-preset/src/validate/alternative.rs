@@ -1,12 +1,27 @@
 //! The forms that the JSON Schema allows for one value, and their names in error messages.
 
-use std::collections::BTreeSet;
+use std::{
+    cell::RefCell,
+    collections::{BTreeMap, BTreeSet},
+    rc::Rc,
+};
 
 use laggard_sim::{units, units::UnitError};
 use serde_json::{Map, Value as Json};
 use serde_yaml::Value;
 
-use crate::file::VersionPrecondition;
+use crate::{
+    document::{DocumentPath, PathSegment},
+    file::VersionPrecondition,
+    schema::SCHEMA,
+};
+
+type Alternatives = Rc<[SchemaAlternative<'static>]>;
+
+thread_local! {
+    /// The alternatives of each subschema, by its address. All presets visit the same subschemas.
+    static ALTERNATIVES: RefCell<BTreeMap<*const Json, Alternatives>> = RefCell::default();
+}
 
 /// One way in which a value may be written.
 pub(crate) struct SchemaAlternative<'a> {
@@ -44,6 +59,11 @@ impl<'a> SchemaAlternative<'a> {
 
     pub(crate) fn has_type(&self, kind: &str) -> bool {
         self.kind == Some(kind)
+    }
+
+    /// Returns the kind of quantity, such as `duration`, or else the type in the schema.
+    pub(crate) fn unit_or_type(&self) -> Option<&'a str> {
+        self.unit.or(self.kind)
     }
 
     /// Returns the keywords that this form allows.
@@ -95,7 +115,7 @@ impl<'a> SchemaAlternative<'a> {
     }
 
     fn noun(&self) -> &'static str {
-        match self.unit.or(self.kind) {
+        match self.unit_or_type() {
             _ if self.choices().next().is_some() => "a word",
             Some("duration" | "signed-duration") => "a duration",
             Some("duration-or-off") => "a duration, or `off`",
@@ -137,4 +157,54 @@ pub(crate) fn setting_names(map: &Json) -> impl Iterator<Item = &str> {
         .as_object()
         .into_iter()
         .flat_map(|known| known.keys().map(String::as_str))
+}
+
+/// Returns the forms of the value at `path`, or nothing if a preset has no such place.
+pub(crate) fn alternatives_at(path: &DocumentPath) -> Alternatives {
+    let below = |forms: Alternatives, segment: &PathSegment| {
+        let schema = forms
+            .iter()
+            .find_map(|form| match (segment, form.properties) {
+                (PathSegment::Key(key), Some(settings)) => settings.get(key),
+                (PathSegment::Key(_), None) => Some(form.other_entries).filter(|it| it.is_object()),
+                (PathSegment::Index(_), _) => form.schema.get("items"),
+            });
+        schema.map(alternatives_of).unwrap_or_default()
+    };
+    path.segments().iter().fold(alternatives_of(&SCHEMA), below)
+}
+
+/// Returns the forms that a value of `schema` may take.
+pub(crate) fn alternatives_of(schema: &'static Json) -> Alternatives {
+    ALTERNATIVES.with_borrow_mut(|known| {
+        let forms = known.entry(std::ptr::from_ref(schema)).or_insert_with(|| {
+            let mut forms = Vec::new();
+            collect_alternatives(schema, "Preset", &mut forms);
+            forms.into()
+        });
+        Rc::clone(forms)
+    })
+}
+
+/// Appends every form that a value of `schema` may take, following `$ref`, `anyOf` and `oneOf`.
+fn collect_alternatives(
+    schema: &'static Json,
+    name: &'static str,
+    forms: &mut Vec<SchemaAlternative<'static>>,
+) {
+    if schema.get("x-unit").is_some() {
+        forms.push(SchemaAlternative::new(name, schema));
+    } else if let Some(reference) = schema.get("$ref").and_then(Json::as_str) {
+        let name = reference.rsplit('/').next().unwrap_or_default();
+        collect_alternatives(&SCHEMA["$defs"][name], name, forms);
+    } else if let Some(choices) = ["anyOf", "oneOf"]
+        .iter()
+        .find_map(|many| schema.get(many)?.as_array())
+    {
+        for choice in choices {
+            collect_alternatives(choice, name, forms);
+        }
+    } else {
+        forms.push(SchemaAlternative::new(name, schema));
+    }
 }

@@ -289,7 +289,7 @@ static ANSWERING_STEPS: LazyLock<Vec<&str>> =
     LazyLock::new(|| [&OPERATIONS[..], &["judge"]].concat());
 
 /// The keys that select the action of a step. A step has exactly one of them.
-static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
+pub(crate) static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let clients_and_network = [
         "join",
         "leave",

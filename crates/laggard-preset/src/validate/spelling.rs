@@ -8,7 +8,7 @@ use laggard_sim::data::Value as HeldValue;
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
-use super::{alternative::SchemaAlternative, alternatives_of};
+use super::alternative::{SchemaAlternative, alternatives_of};
 use crate::{
     document::{DocumentTree, LocatedValue, NodeContent},
     schema::SCHEMA,

@@ -79,5 +79,8 @@ fn the_table_hides_no_setting_of_the_format() {
     hidden.retain(|name| ForeignName::named(name).is_some());
     hidden.dedup();
     // Real systems use these names too, so their rows show a complete example instead.
-    assert_eq!(hidden, ["client_timeout", "failover", "gc_grace"]);
+    assert_eq!(
+        hidden,
+        ["client_timeout", "failover", "gc_grace", "counter"]
+    );
 }

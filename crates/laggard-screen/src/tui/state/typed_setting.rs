@@ -301,7 +301,7 @@ pub(super) fn parse_value(
     let path = preset_path(setting, context);
     let is_written_by_name =
         |choice: Choice| choice.assignments() == [format!("{path}={}", choice.name)];
-    if (setting.parser.is_some() || choices.all().any(is_written_by_name))
+    if (setting.parser.is_some() || choices.all().all(is_written_by_name))
         && let Err(ChangeError::InvalidPreset(errors)) =
             (context.simulation.scenario()).with_changes(&[format!("{path}={text}")])
     {
