@@ -398,7 +398,15 @@ pub(crate) fn for_wrong_value(
         examples.retain(|yaml| corrections.choices.is_empty() || !is_word(yaml));
         examples
             .shared_sort_by_key(|yaml| is_word(yaml) != matches!(content, NodeContent::Scalar(_)));
-        let examples = examples.iter().map(|yaml| example(path, yaml));
+        // Beside the words, a map is one more choice, so it must be as valid as they are.
+        let is_choice = !corrections.choices.is_empty();
+        let examples = examples.iter().map(|yaml| {
+            if is_choice {
+                exact(path, yaml, rewriting_help(path, yaml))
+            } else {
+                example(path, yaml)
+            }
+        });
         corrections.examples.extend(examples);
     }
     corrections
