@@ -27,6 +27,7 @@ mod quit;
 mod run;
 mod screen;
 mod screen_settings;
+mod stage_warnings;
 mod why;
 
 #[cfg(feature = "native")]

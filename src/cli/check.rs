@@ -2,10 +2,10 @@
 
 mod json;
 mod questions;
-mod script_warnings;
 
 use std::sync::Arc;
 
+use laggard_explain::script_warnings::ScriptWarnings;
 use laggard_export::json_document;
 use laggard_practice::ProblemError;
 use laggard_report::{CheckedPreset, FailedCheck};
@@ -22,7 +22,6 @@ use laggard_support::files::{YAML_EXTENSIONS, has_extension};
 use self::{
     json::{CheckJson, PresetJson},
     questions::check_questions,
-    script_warnings::script_warnings,
 };
 use super::{
     args::{CheckArgs, ReportFormat},
@@ -31,6 +30,7 @@ use super::{
     input::{check_story, load_quietly},
     output::print,
     program::with_program,
+    stage_warnings::stage_warnings,
 };
 
 /// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
@@ -96,7 +96,11 @@ fn check_presets(args: &CheckArgs, format: ReportFormat) -> CliResult {
 
 /// Plays a preset, and judges its claims, expectations, questions and tasks.
 fn check_preset(scenario: &Arc<Scenario>, seed: Seed) -> CheckedPreset {
-    let mut report = laggard_explain::run(scenario, seed, |_, _| {});
+    let mut watch = ScriptWarnings::new(scenario);
+    let mut report = laggard_explain::run(scenario, seed, |run, fact| watch.observe(run, fact));
+    let mut warnings = scenario.doubts.clone();
+    warnings.extend(watch.finish(&report));
+    warnings.extend(stage_warnings(scenario));
     report.findings.extend(check_questions(&scenario.script));
     let mut tasks = check_tasks(scenario, seed);
     if work::is_spent() {
@@ -109,11 +113,7 @@ fn check_preset(scenario: &Arc<Scenario>, seed: Seed) -> CheckedPreset {
         outcome: report.outcome(),
         checks: report.findings.len(),
         failures: report.findings.iter().filter_map(FailedCheck::of).collect(),
-        warnings: if work::is_spent() {
-            Vec::new()
-        } else {
-            script_warnings(scenario, &report)
-        },
+        warnings,
     }
 }
 

@@ -78,10 +78,15 @@ pub(super) enum ArgumentError {
 /// Loads a preset by name, path or link, and prints its warnings.
 pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
     let scenario = load_quietly(argument)?;
-    for doubt in &scenario.doubts {
-        print_error(&format!("warning: {doubt}"));
-    }
+    print_warnings(&scenario.doubts);
     Ok(scenario)
+}
+
+/// Prints warnings about a preset on standard error.
+pub(super) fn print_warnings(warnings: &[String]) {
+    for warning in warnings {
+        print_error(&format!("warning: {warning}"));
+    }
 }
 
 /// Works like [`load`], for a caller that shows the warnings itself.

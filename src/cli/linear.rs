@@ -3,6 +3,8 @@
 
 use std::{borrow::Cow, cell::Cell, ops::ControlFlow, rc::Rc, sync::Arc};
 
+use laggard_explain::script_warnings::quick_warnings;
+use laggard_screen::presets::builtin_text;
 use laggard_screen::tui::{files::unsaved::UnsavedWork, linear::Repl, state::Assignment};
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_support::encoding::{EncodingError, decode_lossy};
@@ -11,7 +13,7 @@ use laggard_term::platform::for_each_line;
 use super::{
     args::ScreenArgs,
     error::CliResult,
-    input::{apply_seed, load_quietly},
+    input::{apply_seed, load_quietly, print_warnings},
     output::{end_with_reader, flush, print},
     quit::LastSave,
     screen::{choose_course, launch},
@@ -40,6 +42,9 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let seed = args.seed.value.map(Seed);
     let (scenario, launch) = launch(args.preset(), scenario, &args.set.values, seed)?;
     let seed = seed.unwrap_or(scenario.seed);
+    if builtin_text(args.preset()).is_none() {
+        print_warnings(&quick_warnings(&scenario, seed));
+    }
     let mut repl = Repl::new(scenario, seed).launched(launch, args.program.path());
     print(&repl.greeting());
     answer_with(repl)

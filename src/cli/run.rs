@@ -10,8 +10,9 @@ use laggard_sim::{Seed, scenario::Scenario};
 use super::{
     args::{ReportFormat, RunArgs},
     error::{CliResult, OnlyForText, exit_code},
-    input::{apply_seed, load},
-    output::print,
+    input::{apply_seed, load, print_warnings},
+    output::{flush, print},
+    stage_warnings::stage_warnings,
     why,
 };
 
@@ -27,18 +28,23 @@ fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
         args.seed.value.map(Seed),
     )?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
-    if format == ReportFormat::Json {
-        if args.verbosity() != Verbosity::Normal {
+    let (status, warnings) = match format {
+        ReportFormat::Json if args.verbosity() != Verbosity::Normal => {
             return Err(OnlyForText("--quiet or --verbose").into());
         }
-        return Ok(json::run(&scenario, seed, args.work));
-    }
-    Ok(print_text(&scenario, seed, args))
+        ReportFormat::Json => json::run(&scenario, seed, args.work),
+        ReportFormat::Text => print_text(&scenario, seed, args),
+    };
+    // They come last, so that a long log does not push them out of sight.
+    flush();
+    print_warnings(&warnings);
+    print_warnings(&stage_warnings(&scenario));
+    Ok(status)
 }
 
-/// Runs a preset, prints its events and a verdict, and returns the exit status. If something
-/// went wrong, it suggests `laggard why`.
-fn print_text(scenario: &Arc<Scenario>, seed: Seed, args: &RunArgs) -> u8 {
+/// Runs a preset, prints its events and a verdict, and returns the exit status and the warnings.
+/// If something went wrong, it suggests `laggard why`.
+fn print_text(scenario: &Arc<Scenario>, seed: Seed, args: &RunArgs) -> (u8, Vec<String>) {
     let verbosity = args.verbosity();
     let why_command = why::command(args);
     let text = args.work.play(&scenario.title, scenario, || {
@@ -46,7 +52,7 @@ fn print_text(scenario: &Arc<Scenario>, seed: Seed, args: &RunArgs) -> u8 {
     });
     if verbosity == Verbosity::Quiet {
         print(&format!("{}\n", text.summary.join("\n")));
-        return exit_code(text.outcome());
+        return (exit_code(text.outcome()), text.warnings);
     }
     for line in text.heading.iter().chain(&text.events) {
         print(&format!("{line}\n"));
@@ -59,5 +65,5 @@ fn print_text(scenario: &Arc<Scenario>, seed: Seed, args: &RunArgs) -> u8 {
         };
         print(&format!("\nFor {answer}: {why_command}\n"));
     }
-    exit_code(text.outcome())
+    (exit_code(text.outcome()), text.warnings)
 }

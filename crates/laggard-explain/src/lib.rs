@@ -8,6 +8,7 @@
 //! | find out what would have prevented it | [`fixes`] |
 //! | find out what repairs a replica now | [`diagnosis`] |
 //! | see what a fix or a repair has changed | [`rerun`] |
+//! | see what the author of a preset has overlooked | [`script_warnings`] |
 //! | repeat a run with other settings | [`replay`] |
 //! | see whether a user's program passes a stage | [`stage`] |
 //! | find the calls of that program that matter for a failure | [`calls`] |
@@ -70,6 +71,7 @@ pub mod replay;
 pub mod replication_state;
 mod reported_read;
 pub mod rerun;
+pub mod script_warnings;
 pub mod sentences;
 mod short_timers;
 mod shown_problem;
@@ -88,11 +90,11 @@ pub use fitting_model::fit_despite_sessions_text;
 pub use headless::{describe_failure, measure, run, trace, trace_within};
 pub use lagging_replica::lagging_replica;
 pub use message_label::MessageLabel;
-pub use narrate::{EventCategory, EventLine, Narrator, node_of, operation_of};
+pub use narrate::{EventCategory, EventLine, Narrator, node_of, operation_of, own_sibling};
 pub use promotion::{Promotion, promotions};
 pub use quiescence::{EndlessWait, is_quiescent, why_never};
 pub use reported_read::ReportedRead;
-pub use short_timers::ShortTimer;
+pub use short_timers::{ShortTimer, round_trip_between, shortest_round_trip};
 pub use shown_problem::ShownProblem;
 pub use simplifications::{all_simplification_lines, simplification_lines};
 pub use subject::troubled_keys;

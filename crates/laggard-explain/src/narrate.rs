@@ -6,6 +6,7 @@ mod network;
 mod operations;
 mod replicas;
 mod sentence;
+mod surprises;
 mod words;
 
 use std::sync::Arc;
@@ -29,6 +30,8 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 use serde::Serialize;
 
+pub(crate) use self::surprises::has_first_owners;
+pub use self::surprises::own_sibling;
 use self::{
     operations::EndedOperation,
     words::{FactWords, KnownWrite},
@@ -144,7 +147,8 @@ impl Narrator<'_> {
             marks,
         } = self
             .sentence(fact, detail)
-            .then(self.staleness_suffix(&fact.kind));
+            .then(self.staleness_suffix(&fact.kind))
+            .then(self.surprise_suffix(fact, detail));
         Some(EventLine {
             text,
             writes,
@@ -233,6 +237,16 @@ impl Narrator<'_> {
     pub(crate) fn command_sentence(self, logged: &LoggedCommand) -> Phrase {
         let command = with_true_latency(&logged.command, logged.position, self.timeline);
         CommandWords::of(&command, &self.timeline.simulation().names()).sentence
+    }
+
+    /// Returns the words that follow the sentence of a write, if it does what few would expect.
+    fn surprise_suffix(self, fact: &Fact, detail: Detail) -> Phrase {
+        match &fact.kind {
+            Accepted { op, version, .. } if detail == Detail::Full => {
+                FactWords::new(self.timeline, fact.position, detail).surprises(*op, version)
+            }
+            _ => Phrase::default(),
+        }
     }
 
     /// Returns the words that follow the sentence of a stale read.

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 
 use laggard_preset::protocol_section;
 use laggard_sim::{
-    NodeId, SimDuration, Simulation,
+    KeyId, NodeId, SimDuration, Simulation,
     action::{FailoverMode, Protocol, SqlDialect},
 };
 
@@ -53,6 +53,29 @@ impl ShortTimer {
             short_duration(self.round_trip)
         )
     }
+}
+
+/// Returns the typical time in which `coordinator` can collect answers from this many replicas of
+/// `key`, itself included. Returns `None` if the key has fewer replicas.
+pub fn shortest_round_trip(
+    simulation: &Simulation,
+    coordinator: NodeId,
+    key: KeyId,
+    answers: usize,
+) -> Option<SimDuration> {
+    let round_trip = |owner| round_trip_between(simulation, coordinator, owner);
+    let mut round_trips: Vec<_> = simulation.owners(key).map(round_trip).collect();
+    round_trips.sort();
+    round_trips.get(answers.checked_sub(1)?).copied()
+}
+
+/// Returns the typical time of a message and its answer.
+pub fn round_trip_between(simulation: &Simulation, one: NodeId, other: NodeId) -> SimDuration {
+    if one == other {
+        return SimDuration::ZERO;
+    }
+    let network = simulation.network();
+    network.typical(one, other) + network.typical(other, one)
 }
 
 /// Returns the key and the value of the setting within which a member must get another's answer.

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use laggard_explain::{
     cause::{loss_summary, silent_difference_text},
     diagnosis::DiagnosisSubject,
+    script_warnings::ScriptWarnings,
     sentences::{outdated_entry_text, short_duration, stranded_text},
     stage::{self, Requirement, StageResult, is_stage},
     story_check::StoryNotice,
@@ -35,6 +36,8 @@ pub struct RunText {
     pub events: Vec<String>,
     /// The totals, the lost writes, the checks that did not hold, and the verdict.
     pub summary: Vec<String>,
+    /// The warnings about the preset that the run has shown, which go to standard error.
+    pub warnings: Vec<String>,
     /// The run that the lines describe.
     pub report: RunReport,
     /// The result of the program, if the run is a stage.
@@ -67,7 +70,11 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed, verbosity: Verbosity) -> R
     heading.extend(scenario.caveat.clone());
 
     let mut events = EventLog::new(verbosity);
-    let observe = |timeline: &Timeline, fact: &Fact| events.observe(timeline, fact);
+    let mut warnings = ScriptWarnings::new(scenario);
+    let observe = |timeline: &Timeline, fact: &Fact| {
+        events.observe(timeline, fact);
+        warnings.observe(timeline, fact);
+    };
     let report = match verbosity {
         Verbosity::Verbose => laggard_explain::trace(scenario, seed, observe),
         Verbosity::Quiet | Verbosity::Normal => laggard_explain::run(scenario, seed, observe),
@@ -89,6 +96,7 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed, verbosity: Verbosity) -> R
         heading,
         summary,
         events: events.finish(&prompts),
+        warnings: warnings.finish(&report),
         report,
         stage,
     }

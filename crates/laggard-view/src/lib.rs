@@ -82,7 +82,7 @@ pub use snapshot::{
     suggested_values::{format_typed, next_value, offered_values, suggest_values, traffic_values},
     traffic::Measurements,
     verdict::{OperationVerdict, VerdictKind},
-    wait::{AnswerCount, SlowRoundTrip, Wait, shortest_round_trip},
+    wait::{AnswerCount, SlowRoundTrip, Wait},
     write_fate::WriteFate,
     writes::ShownWrite,
 };

@@ -31,7 +31,7 @@ use tokio::{
 
 use super::{
     files::{
-        reload::{self, SeenFiles},
+        reload::{self, FileWarnings, SeenFiles},
         resume::SessionResumer,
         save::{self, SaveError, ScreenRecording},
         unsaved::{Ending, WorkSaver},
@@ -129,6 +129,7 @@ pub(super) struct App {
     bookmark: BookmarkWriter,
     watched: Option<WatchedFile>,
     seen_files: SeenFiles,
+    file_warnings: FileWarnings,
     /// True if the user has left for the game.
     opens_game: bool,
 }
@@ -154,6 +155,7 @@ impl Application for App {
 
     async fn show(&mut self, screen: &mut Screen) -> Result<(), TerminalGone> {
         self.shown = self.take_snapshot().await;
+        self.file_warnings.look(&mut self.ui, &self.shown);
         self.size = screen.area().as_size();
         let lesson = OpenLesson {
             preset: self.ui.preset.as_deref(),
@@ -298,6 +300,7 @@ impl App {
         seen_files.look(&mut ui, &shown);
         Self {
             seen_files,
+            file_warnings: FileWarnings::default(),
             class: ui.class.follow(),
             ui,
             actor,

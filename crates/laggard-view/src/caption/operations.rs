@@ -1,7 +1,10 @@
 //! The captions for a read or a write that waits, succeeds, fails or is retried.
 
-use laggard_explain::sentences::{
-    RequestRouter, WriteWords, ending_of, ending_text, mid_sentence, possessive, short_duration,
+use laggard_explain::{
+    own_sibling,
+    sentences::{
+        RequestRouter, WriteWords, ending_of, ending_text, mid_sentence, possessive, short_duration,
+    },
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{NodeId, OperationOutcome, Probability, SimDuration, SimTime, data::KeyState};
@@ -237,6 +240,18 @@ impl Captions<'_> {
             )
         };
 
+        if let Some(earlier) = own_sibling(&self.snapshot.run, operation)
+            && let Some(earlier) = self.run_words().write_words(earlier)
+        {
+            let rest = first_fitting(
+                format!(
+                    "The write does not replace {}, which its client had written but not read.",
+                    earlier.noun()
+                ),
+                "The write does not replace its client's earlier one, which was not read.".into(),
+            );
+            return Some(saved(None, rest));
+        }
         let Some(&node) = lacking.iter().min() else {
             return Some(saved(None, String::new()));
         };

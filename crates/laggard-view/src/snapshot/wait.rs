@@ -1,9 +1,9 @@
 //! How far a waiting operation has come, and how long its client will still wait.
 
-use laggard_explain::cause::RunWords;
+use laggard_explain::{cause::RunWords, round_trip_between, shortest_round_trip};
 use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{
-    KeyId, MessageView, NodeId, OperationId, OperationOutcome, SimDuration, SimTime, Simulation,
+    MessageView, NodeId, OperationId, OperationOutcome, SimDuration, SimTime,
     action::{Command, ConsistencyLevel, SemiSyncMode},
 };
 
@@ -41,28 +41,6 @@ pub struct SlowRoundTrip {
     pub timeout: SimDuration,
     /// The typical time that the answers need.
     pub round_trip: SimDuration,
-}
-
-/// Returns the typical time in which `coordinator` can collect answers from this many replicas of
-/// `key`, itself included. Returns `None` if the key has fewer replicas.
-pub fn shortest_round_trip(
-    simulation: &Simulation,
-    coordinator: NodeId,
-    key: KeyId,
-    answers: usize,
-) -> Option<SimDuration> {
-    let round_trip = |owner| round_trip_between(simulation, coordinator, owner);
-    let mut round_trips: Vec<_> = simulation.owners(key).map(round_trip).collect();
-    round_trips.sort();
-    round_trips.get(answers.checked_sub(1)?).copied()
-}
-
-fn round_trip_between(simulation: &Simulation, one: NodeId, other: NodeId) -> SimDuration {
-    if one == other {
-        return SimDuration::ZERO;
-    }
-    let network = simulation.network();
-    network.typical(one, other) + network.typical(other, one)
 }
 
 impl MaskedSnapshot {

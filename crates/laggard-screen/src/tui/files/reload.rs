@@ -1,7 +1,8 @@
-//! Reads the file of the open preset again, and notices when it has changed.
+//! Reads the file of the open preset again, notices when it has changed, and shows its warnings.
 
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 
+use laggard_explain::script_warnings::quick_warnings;
 use laggard_preset::{
     ChangeError, WithChanges as _, document::read_bytes, problem::DocumentErrors,
 };
@@ -102,6 +103,37 @@ impl SeenFiles {
                 ui.status.warn(change_warning(&path));
             }
             self.0.insert(path, bytes);
+        }
+    }
+}
+
+/// The preset that the screen has opened last, and its warnings.
+#[derive(Debug, Default)]
+pub(crate) struct FileWarnings {
+    opened: Option<Arc<Scenario>>,
+    warnings: Vec<String>,
+}
+
+impl FileWarnings {
+    /// If another preset has been opened or its file was read again, replaces the warnings.
+    pub(crate) fn look(&mut self, ui: &mut Ui, snapshot: &Snapshot) {
+        let first = snapshot.session.restarts.first_scenario.as_ref();
+        let opened = first.unwrap_or(&snapshot.scenario);
+        if self
+            .opened
+            .as_ref()
+            .is_some_and(|it| Arc::ptr_eq(it, opened))
+        {
+            return;
+        }
+        self.opened = Some(Arc::clone(opened));
+        let old = std::mem::take(&mut self.warnings);
+        ui.status.warnings.retain(|it| !old.contains(it));
+        if check(ui, snapshot).is_ok() {
+            self.warnings = quick_warnings(opened, snapshot.seed);
+        }
+        for warning in &self.warnings {
+            ui.status.warn(warning.clone());
         }
     }
 }

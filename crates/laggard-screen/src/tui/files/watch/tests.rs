@@ -249,3 +249,20 @@ fn without_watching_a_change_is_only_reported_until_the_user_reloads() {
     drop(screen.live.handle(SessionRequest::Undo));
     assert!(look(&mut screen).contains("Two."));
 }
+
+#[test]
+fn a_fault_that_does_nothing_gets_a_notice_until_the_file_is_mended() {
+    let mut screen = WatchedScreen::at(0, "idle-fault");
+    let mut warnings = reload::FileWarnings::default();
+    for (pause, is_idle) in [("0", true), ("1s", false)] {
+        let steps = format!("crash: c, write: {{key: x, value: 1}}, pause: {pause}, restart: c");
+        screen.save(&format!("script: [{steps}]\n"), 0);
+        let snapshot = screen.follow();
+        let request = reload::request(&mut screen.ui, &snapshot).expect("a valid file");
+        drop(screen.live.handle(request));
+        let snapshot = screen.follow();
+        warnings.look(&mut screen.ui, &snapshot);
+        let text = screen.text(80, 24);
+        assert_eq!(text.contains("the crash (line 1)"), is_idle, "{text}");
+    }
+}
