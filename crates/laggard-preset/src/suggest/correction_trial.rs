@@ -160,13 +160,14 @@ impl Trials {
         };
 
         let text = draft.text();
+        // An example in place of a wrong value only has to fit the schema.
+        let shows_only_shape =
+            matches!(correction.value, CorrectedValue::Example(_)) && !problem.is_at_key;
         // A rule between two settings may report its error at the other setting, so schema errors
-        // count anywhere in the map. An example only has to fit the schema.
+        // count anywhere in the map.
         let (after, area) = match read_text("", text.as_bytes()).err() {
             Some(after) => (Some(after), target.parent().unwrap_or_default()),
-            None if matches!(correction.value, CorrectedValue::Example(_)) => {
-                (None, target.clone())
-            }
+            None if shows_only_shape => (None, target.clone()),
             None => ((self.check)(text.as_bytes()), target.clone()),
         };
         let is_caused = |new: &&DocumentError| {

@@ -125,8 +125,8 @@ impl UnknownKey<'_> {
     fn propose(&self, target: &DocumentPath, corrections: &mut Corrections) {
         if !corrections.likely.iter().any(|it| it.target == *target) {
             corrections.likely.push(self.moved_to(target));
-            corrections.examples.extend(self.examples_for(target));
         }
+        corrections.examples.extend(self.examples_for(target));
     }
 
     /// Proposes the places below the key's own map, then those of the screen's settings, and then

@@ -35,7 +35,8 @@ fn yaml(text: &str) -> Value {
     serde_yaml::from_str(text).expect("YAML")
 }
 
-/// Merges maps key by key and appends lists. Any other value is replaced.
+/// Merges maps key by key and appends lists, in which an item replaces one of the same name.
+/// Any other value is replaced.
 fn merge(into: &mut Value, new: Value) {
     match (into, new) {
         (Value::Mapping(into), Value::Mapping(new)) => {
@@ -43,7 +44,11 @@ fn merge(into: &mut Value, new: Value) {
                 merge(into.entry(key).or_insert(Value::Null), value);
             }
         }
-        (Value::Sequence(into), Value::Sequence(new)) => into.extend(new),
+        (Value::Sequence(into), Value::Sequence(new)) => {
+            let is_restated = |old: &Value| new.iter().any(|item| item["name"] == old["name"]);
+            into.retain(|old| old["name"].is_null() || !is_restated(old));
+            into.extend(new);
+        }
         (into, new) => *into = new,
     }
 }
