@@ -160,9 +160,9 @@ impl Trials {
         };
 
         let text = draft.text();
-        // An example in place of a wrong value only has to fit the schema.
-        let shows_only_shape =
-            matches!(correction.value, CorrectedValue::Example(_)) && !problem.is_at_key;
+        // An example of a request or a condition may name a key that the file lacks.
+        let shows_only_shape = !problem.is_at_key
+            && matches!(&correction.value, CorrectedValue::Example(yaml) if yaml.contains("key: "));
         // A rule between two settings may report its error at the other setting, so schema errors
         // count anywhere in the map.
         let (after, area) = match read_text("", text.as_bytes()).err() {
