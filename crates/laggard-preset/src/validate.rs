@@ -15,7 +15,7 @@ use serde_yaml::Value;
 
 use crate::{
     document::{BorrowedPath, DocumentPath, LocatedValue, NodeContent, PathRef, PathSegment},
-    problem::{Corrections, ErrorCollector, RelatedRange, list_names, quoted},
+    problem::{ErrorCollector, RelatedRange, list_names, quoted},
     schema::SCHEMA,
     stand_ins,
     suggest::{
@@ -401,10 +401,8 @@ impl SchemaValidator<'_, '_> {
             return;
         }
 
-        let corrections = Corrections {
-            otherwise: help,
-            ..for_wrong_value(content, forms, &path.path(), self.report.document)
-        };
+        let mut corrections = for_wrong_value(content, forms, &path.path(), self.report.document);
+        corrections.otherwise = corrections.otherwise.or(help);
         if let NodeContent::Scalar(Value::String(text)) = content
             && !corrections.choices.is_empty()
         {

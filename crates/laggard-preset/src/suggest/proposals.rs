@@ -398,6 +398,10 @@ pub(crate) fn for_wrong_value(
         examples.retain(|yaml| corrections.choices.is_empty() || !is_word(yaml));
         examples
             .shared_sort_by_key(|yaml| is_word(yaml) != matches!(content, NodeContent::Scalar(_)));
+        corrections.otherwise = examples.first().map(|yaml| {
+            let help = rewriting_help(path, yaml);
+            format!("if the rest of the preset allows this setting, {help}")
+        });
         // Beside the words, a map is one more choice, so it must be as valid as they are.
         let is_choice = !corrections.choices.is_empty();
         let examples = examples.iter().map(|yaml| {

@@ -32,7 +32,7 @@ pub(crate) fn unmodelled_shape(
     match (&keys[..], content) {
         (["index"], NodeContent::List(_)) => Some((
             "a table has at most one index here",
-            "write only the one that is read, without the brackets",
+            "write only the one that is read, as in `index: {name: by-date}`",
         )),
         (["cache"], NodeContent::List(_)) => Some((
             "there is only one section `cache`, because a read passes at most one cache",

@@ -89,6 +89,9 @@ impl<'a> SchemaAlternative<'a> {
             "share" => units::parse_share(written).map(|_| true),
             "rate" => units::parse_rate(written).map(|_| true),
             "drift" => units::parse_drift(written).map(|_| true),
+            "speculative-retry" => {
+                Ok(serde_yaml::from_value::<units::SpeculativeRetry>(written.into()).is_ok())
+            }
             "version" => Ok(VersionPrecondition::parse(written).is_some()),
             _ => Ok(value.is_string() || value.is_i64()),
         }
@@ -120,6 +123,7 @@ impl<'a> SchemaAlternative<'a> {
             Some("duration" | "signed-duration") => "a duration",
             Some("duration-or-off") => "a duration, or `off`",
             Some("duration-or-unlimited") => "a duration, or -1",
+            Some("speculative-retry") => "a duration, a percentile such as `99p`, or `off`",
             Some("share") => "a share",
             Some("size") => "a number of bytes",
             Some("rate") => "a rate",
