@@ -6,6 +6,7 @@ use laggard_sim::{
         AntiEntropySchedule, ClusterSettings, Command, NodeFault, PromotionMethod, SettingChange,
         SqlDialect,
     },
+    data::ValueKind,
     scenario::Scenario,
 };
 
@@ -52,6 +53,11 @@ const CHANGES: &[RuleChange] = &[
         subject: "anti-entropy for siblings",
         concerns: repairs_siblings_after_a_fault,
     },
+    RuleChange {
+        until: StoredVersion::new(0, 2, 0),
+        subject: "truncated revisions",
+        concerns: |settings, _| truncates_revisions(settings),
+    },
 ];
 
 /// Names rules that have changed since `version` and that may affect a run, as in "the rules of
@@ -68,6 +74,13 @@ pub fn changed_rules(
 
 fn has_dialect(settings: &ClusterSettings, dialect: SqlDialect) -> bool {
     settings.sql().is_some_and(|sql| sql.dialect == dialect)
+}
+
+fn truncates_revisions(settings: &ClusterSettings) -> bool {
+    let has_revisions =
+        |kind: &ValueKind| matches!(kind, ValueKind::Register(rule) if rule.keeps_revisions());
+    settings.truncate_at.is_some()
+        && (settings.conflicts.keeps_revisions() || settings.kinds.iter().any(has_revisions))
 }
 
 fn hands_over(settings: &ClusterSettings, commands: &[&Command]) -> bool {

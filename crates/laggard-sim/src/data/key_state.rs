@@ -8,10 +8,10 @@
 //! counters, sets    +1    ⊔ +2        → +3         the updates of both sides
 //! ```
 //!
-//! Merging is commutative, associative and idempotent. Vector siblings are the exception, because
-//! their known flaw is that the result depends on the order of merges. Every version keeps its
-//! context under every policy, so the simulation can always tell which version was dropped, and
-//! whether it was concurrent.
+//! Merging is commutative, associative and idempotent. Vector siblings and truncated histories are
+//! the exceptions, because their known flaw is that the result depends on the order of merges.
+//! Every version keeps its context under every policy, so the simulation can always tell which
+//! version was dropped, and whether it was concurrent.
 
 use std::sync::Arc;
 
@@ -565,11 +565,10 @@ impl KeyState {
         if self.digest() == other.digest() {
             return MergeOutcome::Unchanged;
         }
-        let new = versions_missing_from(other.all_versions(), other.ids(), self.ids());
+        let mut new = versions_missing_from(other.all_versions(), other.ids(), self.ids());
         if new.is_empty() {
             return MergeOutcome::Unchanged;
         }
-        let new = SiblingSet::new(new);
 
         // Versions on the same side never descend from each other, so those that both sides have
         // can neither replace nor be replaced. `covers` is checked first because it is quick, and
@@ -584,6 +583,13 @@ impl KeyState {
             only_here = versions_missing_from(self.all_versions(), self.ids(), other.ids());
             &only_here
         };
+
+        // Only a version that is stored replaces others. A late revision may know an ancestor that
+        // its held descendant has cut off. If it removed that one, two old copies could add and
+        // remove it for ever.
+        let offered = new.len();
+        new.retain(|version| !(self.covers(version) && has_descendant(version, own)));
+        let new = SiblingSet::new(new);
         let is_replaced =
             |held: &&Arc<Version>| new.covers(held) && has_descendant(held, new.versions());
         // A revision continues one branch, which is usually that of the winner.
@@ -594,16 +600,13 @@ impl KeyState {
         };
         let replaced = own.iter().filter(is_replaced).take(most_replaced);
         let replaced: Vec<WriteId> = replaced.map(|held| held.id).collect();
-        let is_outdated = |version: &Version| self.covers(version) && has_descendant(version, own);
-        let mut added = new.versions().to_vec();
-        added.retain(|version| !is_outdated(version));
 
         let over = replaced.first().map(|write| (*write, CausalOrder::After));
-        let is_overtaken = replaced.len() == own.len() && added.len() == new.versions().len();
+        let is_overtaken = replaced.len() == own.len() && new.versions().len() == offered;
         let merged = if is_overtaken {
             other.clone()
         } else {
-            self.with_changes(replaced, added, conflicts)
+            self.with_changes(replaced, new.versions().to_vec(), conflicts)
         };
         self.replace(merged, over)
     }

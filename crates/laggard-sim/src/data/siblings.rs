@@ -156,7 +156,10 @@ mod tests {
 
     /// Merges by the definition, which compares every version with every other one.
     fn leaves(one: &KeyState, other: &KeyState) -> Vec<Arc<Version>> {
-        let mut all = [one.all_versions(), other.all_versions()].concat();
+        let held = one.all_versions();
+        let is_news = |version: &&Arc<Version>| !held.iter().any(|own| own.descends_from(version));
+        let news = other.all_versions().iter().filter(is_news);
+        let mut all: Vec<_> = held.iter().chain(news).cloned().collect();
         all.sort_by(|one, other| revision_order(other, one));
         all.dedup_by_key(|version| version.id);
         let is_leaf =
@@ -196,5 +199,23 @@ mod tests {
             }
         }
         assert!(replicas[0].ids().len() > 3 * ID_BLOCK);
+    }
+
+    #[test]
+    fn copies_that_never_change_stop_changing_a_replica() {
+        let mut history = vec![revision(0, None, Value::text("a"))];
+        for number in 1..14 {
+            history.push(revision(number, history.last(), Value::text("a")));
+        }
+        let copies: Vec<KeyState> = history.into_iter().map(KeyState::One).collect();
+        for (first, second) in (0..14).flat_map(|first| (0..14).map(move |other| (first, other))) {
+            let mut held = copies[13].clone();
+            let old = [&copies[first], &copies[second]];
+            for copy in old.repeat(2) {
+                held.merge(copy, ConflictResolution::Winner);
+            }
+            let changes = |copy| held.would_store(copy, ConflictResolution::Winner);
+            assert!(!old.into_iter().any(changes), "{first}, {second}");
+        }
     }
 }
