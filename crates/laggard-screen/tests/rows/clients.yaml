@@ -8,6 +8,11 @@
   steps:
     - {keys: Space 1 p 3, shows: ['Ann is behind the wall, so Ben acts here.']}
 
+- rule: a client that has acted across the wall from its home stays there when traffic begins
+  preset: favorite-color
+  steps:
+    - {keys: '3 p w : "traffic light" Enter 1', shows: ['Ann is behind the wall, so']}
+
 - rule: a lost request writes nothing
   preset: |
     title: A colour

@@ -57,6 +57,15 @@ impl MaskedSnapshot {
             .any(|wall| wall.shape.blocks_client(route, ClientMessage::Request))
     }
 
+    /// Returns true if `client` has acted on another side of the partition than that of its home.
+    pub fn is_away_from_home(&self, client: ClientId) -> bool {
+        let home = self.view.clients.get(client.index()).map(|view| view.node);
+        self.view.walls().any(|wall| {
+            let ends = self.place_during_partition(client).zip(home);
+            ends.is_some_and(|(place, home)| wall.shape.blocks(place, home))
+        })
+    }
+
     /// Returns the replica that gives `client` its side of the present partition.
     fn place_during_partition(&self, client: ClientId) -> Option<NodeId> {
         let simulation = self.run.simulation();

@@ -20,12 +20,18 @@ pub(crate) fn with_clients(change: &Command, snapshot: &Snapshot) -> Vec<Command
         _ => return vec![change.clone()],
     };
     // The clients of phones and of HTTP speak for themselves.
-    let mut guests = Vec::new();
+    let mut left_out = Vec::new();
     for logged in snapshot.run().log() {
         if let Command::Join(client) = &logged.command
             && is_remote(&logged.cause)
         {
-            guests.push(&*client.name);
+            left_out.push(&*client.name);
+        }
+    }
+    // A client of the traffic acts at its home, so one that a wall keeps from there stays out.
+    for (id, client) in snapshot.view.active_clients() {
+        if snapshot.is_away_from_home(id) {
+            left_out.push(&*client.name);
         }
     }
     let mut keys = vec![snapshot.focus.key];
@@ -35,7 +41,7 @@ pub(crate) fn with_clients(change: &Command, snapshot: &Snapshot) -> Vec<Command
             .into_iter()
             .filter(|key| *key != snapshot.focus.key),
     );
-    start(level, keys, &guests, snapshot.run().simulation())
+    start(level, keys, &left_out, snapshot.run().simulation())
 }
 
 /// Returns true for a request over HTTP, whose source is named like no key of the screen.
@@ -59,13 +65,13 @@ pub(super) fn carry_over(snapshot: &Snapshot, new: &Simulation) -> Vec<Command> 
 fn start(
     level: TrafficLevel,
     mut keys: Vec<KeyId>,
-    guests: &[&str],
+    left_out: &[&str],
     simulation: &Simulation,
 ) -> Vec<Command> {
     let view = simulation.view();
     let mut residents = Vec::new();
     for (id, client) in view.active_clients() {
-        if client.has_home && !simulation.is_keyboard(id) && !guests.contains(&&*client.name) {
+        if client.has_home && !simulation.is_keyboard(id) && !left_out.contains(&&*client.name) {
             residents.push((id, client.node));
         }
     }

@@ -13,7 +13,7 @@ use laggard_widgets::cluster::Layer;
 use ratatui::layout::Rect;
 
 use super::walk::{
-    Extra, Input, KnownFault, Law, LawResult, Moment, Start, assert_laws_hold, improvised, require,
+    Extra, Input, Law, LawResult, Moment, Start, assert_laws_hold, improvised, require,
 };
 
 pub(super) const LAWS: &[Law] = &[
@@ -173,8 +173,13 @@ impl Moment {
         let is_free = has_prompt || snapshot.run().simulation().is_keyboard(client);
         let log = snapshot.run().log().iter();
         let mut since = log.filter(|logged| logged.position >= earlier.invoked.position);
-        let is_sent_home = self.tolerates(KnownFault::TrafficMovesClientAcrossWall)
-            && since.any(|logged| matches!(logged.command, Command::Traffic(_)));
+        // A script names the clients of its traffic itself, as a prompt does.
+        let is_sent_home = since.any(|logged| {
+            matches!(
+                (&logged.command, &logged.cause),
+                (Command::Traffic(_), CommandSource::Script(_))
+            )
+        });
         (!is_free && !is_sent_home).then_some([earlier_node, node])
     }
 
@@ -233,6 +238,14 @@ pub(super) fn sides(snapshot: &Snapshot) -> Vec<NodeId> {
         snapshot.node_ids().find(is_beside).unwrap_or(node)
     };
     snapshot.node_ids().map(lowest).collect()
+}
+
+#[test]
+fn traffic_takes_no_client_across_a_wall() {
+    assert_laws_hold(
+        &Start::built_in("favorite-color"),
+        r#"3 p w : "traffic light" Enter; 1 r;"#,
+    );
 }
 
 #[test]

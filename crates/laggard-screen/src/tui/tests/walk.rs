@@ -12,7 +12,6 @@
 
 mod breach;
 mod input;
-mod known_faults;
 mod law;
 mod moment;
 mod replay;
@@ -24,13 +23,13 @@ mod walker;
 
 use std::{
     collections::BTreeMap,
-    env, fs,
+    env,
     io::{self, Write as _},
     sync::{LazyLock, OnceLock},
 };
 
 use laggard_term::theme::{ASCII, Glyphs, UNICODE};
-use laggard_testkit::{TestRng, expect_at_least, repository, rng, runs, sample};
+use laggard_testkit::{TestRng, expect_at_least, rng, runs, sample};
 use rand::{RngExt as _, SeedableRng as _};
 use strum::{EnumCount, VariantArray};
 
@@ -41,7 +40,6 @@ use self::{
 };
 pub(super) use self::{
     input::{Input, advised_inputs, parse},
-    known_faults::KnownFault,
     law::{Law, LawResult, require},
     moment::{Moment, value_word},
     start::{Extra, SYSTEMS, Start, improvised},
@@ -460,29 +458,4 @@ fn goes_on_after_a_breach_and_reports_each_law_once() {
     let report = report_each_law_once(found, &laws);
     let keys = report.lines().filter(|line| line.starts_with("Type: "));
     assert_eq!(keys.collect::<Vec<_>>(), ["Type: w 2 r;", "Type: w;"]);
-}
-
-#[test]
-fn each_known_fault_still_breaks_its_law_and_is_listed_in_the_book() {
-    let page = fs::read_to_string(repository().join("docs/testing.md")).expect("the page");
-    let (_, section) = page.split_once("## Known faults").expect("the section");
-    let rows = section.lines().take_while(|line| !line.starts_with("## "));
-    let listed = rows.filter_map(|row| row.strip_prefix("| `")?.split('`').next());
-    let names = KnownFault::VARIANTS.iter().map(<&str>::from);
-    assert_eq!(listed.collect::<Vec<_>>(), names.collect::<Vec<_>>());
-
-    for fault in KnownFault::VARIANTS {
-        let mut example = fault.example();
-        // `LAW` may have left this law out.
-        if LAWS.iter().all(|law| law.name != example.law) {
-            continue;
-        }
-        assert_laws_hold(&example.start, example.keys);
-        example.start.exposed = Some(*fault);
-        let breach = Walker::find_breach(&example.start, &LAWS, example.law, &parse(example.keys));
-        assert!(
-            breach.is_some(),
-            "{fault:?} no longer breaks its law; remove it and its exception"
-        );
-    }
 }

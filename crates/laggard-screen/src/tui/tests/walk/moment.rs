@@ -20,7 +20,7 @@ use laggard_widgets::{
 };
 use ratatui::{buffer::Buffer, layout::Rect, style::Color};
 
-use super::{input::Input, known_faults::KnownFault};
+use super::input::Input;
 use crate::tui::{
     frame::{
         coach::{Advice, choose_advice},
@@ -64,8 +64,6 @@ pub(crate) struct Moment {
     pub(crate) caption: String,
     /// The advice that the caption on the screen gives.
     pub(crate) advice: Option<Advice>,
-    /// The one known fault that the laws must not tolerate.
-    pub(super) exposed: Option<KnownFault>,
     theme: Theme,
     glyphs: &'static Glyphs,
     colours: ValueColours,
@@ -100,18 +98,12 @@ impl Moment {
             has_remote: ui.options.remote == Toggle::On,
             has_refusal: driver.refusal().is_some(),
             caption: caption(driver),
-            exposed: None,
             theme: ui.theme,
             glyphs: ui.glyphs,
             colours: ui.colours.colours.clone(),
             rows: OnceCell::new(),
             before,
         }
-    }
-
-    /// Returns true if a law may make its exception for `fault`.
-    pub(crate) fn tolerates(&self, fault: KnownFault) -> bool {
-        self.exposed != Some(fault)
     }
 
     /// Returns the moment before the gesture. The first moment of a walk is its own predecessor.

@@ -7,7 +7,6 @@ use laggard_term::theme::{Glyphs, Theme, UNICODE};
 use laggard_testkit::{TestRng, built_in, random_preset, scenario};
 use rand::{RngExt as _, seq::IndexedRandom};
 
-use super::known_faults::KnownFault;
 use crate::tui::{
     state::Toggle,
     tests::{
@@ -129,8 +128,6 @@ pub(crate) struct Start {
     pub(crate) theme: Theme,
     pub(crate) glyphs: &'static Glyphs,
     pub(crate) remote: Toggle,
-    /// The fault that the laws must not tolerate.
-    pub(super) exposed: Option<KnownFault>,
 }
 
 impl Start {
@@ -141,7 +138,6 @@ impl Start {
             theme: MEASURABLE_THEMES[0],
             glyphs: &UNICODE,
             remote: Toggle::Off,
-            exposed: None,
         }
     }
 

@@ -11,7 +11,6 @@ use laggard_testkit::limit_work_of_case;
 use super::{
     breach::{Breach, BreachReport, NO_PANIC},
     input::Input,
-    known_faults::KnownFault,
     law::Law,
     moment::Moment,
     start::Start,
@@ -31,8 +30,6 @@ pub(crate) struct Walker<'a> {
     laws: &'a [Law],
     inputs: Vec<Input>,
     moment: Option<Rc<Moment>>,
-    /// The fault that the laws must not tolerate in this walk.
-    exposed: Option<KnownFault>,
     /// The law that is being checked, which the report of a panic names.
     checking: Option<&'static str>,
     /// The law whose breach ends the walk.
@@ -50,7 +47,6 @@ impl<'a> Walker<'a> {
             laws,
             inputs: Vec::new(),
             moment: None,
-            exposed: None,
             checking: None,
             wanted: None,
             is_over: false,
@@ -81,7 +77,6 @@ impl<'a> Walker<'a> {
     pub(super) fn play(start: &Start, laws: &'a [Law], play: impl FnOnce(&mut Self)) -> Self {
         limit_work_of_case();
         let mut walker = Self::new(start.open(), laws);
-        walker.exposed = start.exposed;
         if let Err(panic) = panic::catch_unwind(AssertUnwindSafe(|| play(&mut walker))) {
             let text = panic.downcast_ref::<String>().map(String::as_str);
             let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
@@ -136,8 +131,7 @@ impl<'a> Walker<'a> {
     fn look(&mut self) {
         let mut gestures = self.inputs.rsplit(|input| *input == Input::Look);
         let gesture = gestures.nth(1).unwrap_or_default().to_vec();
-        let mut moment = Moment::draw(&mut self.driver, gesture, self.moment.clone());
-        moment.exposed = self.exposed;
+        let moment = Moment::draw(&mut self.driver, gesture, self.moment.clone());
         let moment = Rc::clone(self.moment.insert(Rc::new(moment)));
         self.moments += 1;
         for law in self.laws {
