@@ -379,7 +379,7 @@ impl DocumentBuilder {
     }
 
     fn empty_error(&self) -> ParseError {
-        let help = "a preset needs at least a title, such as `title: Split brain`";
+        let help = "a preset needs at least one setting, such as `title: Split brain`";
         Box::new(DocumentError::general(format!("`{}` is empty", self.source.name)).help(help))
     }
 

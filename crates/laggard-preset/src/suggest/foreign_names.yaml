@@ -38,6 +38,32 @@
   local_names: expect expected expects returns result should_be should_return
   modelled: a step checks its result with a `claim`, which stands beside the action
   example: "script: [{read: {key: x}, claim: {read: last, returns: 0}}]"
+- within: script
+  local_names: move move_client switch_replica
+  modelled: a `set` step moves a client to another replica, and `at` sends a single operation there
+  example: |-
+    clients: [ann]
+    script: [{set: {client: ann, at: b}}]
+- within: script
+  local_names: slow slow_link slow_down delay_link
+  modelled: a `set` step changes the latency of one link
+  example: "script: [{set: {link: {between: [a, b]}, latency: 5s}}]"
+- within: claim
+  local_names: succeeds succeeded success fails failed rejected acknowledged acked
+  modelled: "`outcome` checks how the last finished read or write has ended, as `ok` or `error`"
+  example: "script: [{write: {key: x, value: 1}}, {pause: 3s, claim: {write: last, outcome: ok}}]"
+- within: expect
+  local_names: errors failures failed failed_* rejected_* unavailable timeouts
+  modelled: "`refused` and `timed_out` count the operations that have failed"
+  example: "expect: [{refused: 1}, {timed_out: 0}]"
+- within: chain
+  local_names: order nodes replicas head tail
+  modelled: a chain has the order of `replicas`, from its head to its tail
+  example: "cluster: {replicas: [head, middle, tail], replication: chain}"
+- within: latency
+  local_names: p50 p90 p95 p99 p999 percentiles
+  modelled: a latency can be given by its `median` and its `p99` alone
+  example: "network: {latency: {median: 20ms, p99: 2s}}"
 - within: set
   local_names: key value
   names: put_item update_item insert upsert setex psetex getset

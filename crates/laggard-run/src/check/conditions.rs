@@ -329,6 +329,13 @@ impl<'a> ConditionJudge<'a> {
         let Some(read) = &self.ledger.last_read else {
             return Verdict::Unknown("nothing has been read".into());
         };
+        // The ledger keeps the last read that returned something, and a later one may have failed.
+        let later = (self.history.operations.iter().rev()).take_while(|later| later.op > read.op);
+        if let Some(end) = later.filter(|it| it.act.is_read()).find_map(|it| it.returned)
+            && end.position > read.position
+        {
+            return self.verdict(Some(&|| "the last read failed".to_owned()), end.position);
+        }
         match condition {
             ReadCondition::Returns(values) => {
                 let mismatch = || {
