@@ -277,7 +277,9 @@ fn an_error_leads_from_a_label_to_its_key() {
             .or_else(|| Some(preset.with_changes(&[change]).err()?.to_string()));
         let text = format!("{}\n{label}: 1", preset.text);
         let errors = laggard_preset::parse("t", text.as_bytes()).expect_err("no such key");
-        for help in [help, errors.list()[0].help.clone()] {
+        // The screen starts traffic by a step, and a file has a section for it.
+        let key_in_file = if label == "traffic" { "workload" } else { key };
+        for (help, key) in [(help, key), (errors.list()[0].help.clone(), key_in_file)] {
             if !help.as_ref().is_some_and(|help| help.contains(key)) {
                 failures.push(format!("{setting:?}: {help:?}"));
             }

@@ -68,6 +68,8 @@ pub fn similar_path(preset: &Scenario, change: &str) -> Option<String> {
         (
             is_elsewhere,
             *likeness,
+            // The value may be the name of the setting, as in `quorums=sloppy`.
+            path.rsplit('.').next() != Some(value),
             path.matches('.').count(),
             !path.starts_with("network."),
         )

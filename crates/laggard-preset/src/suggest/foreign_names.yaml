@@ -56,6 +56,14 @@
   local_names: errors failures failed failed_* rejected_* unavailable timeouts
   modelled: "`refused` and `timed_out` count the operations that have failed"
   example: "expect: [{refused: 1}, {timed_out: 0}]"
+- within: expect
+  local_names: converge_within converges_within converged_within
+  modelled: "`converged` takes the deadline"
+  example: "expect: [{converged: {within: 10s}}]"
+- within: workload
+  local_names: duration length
+  modelled: "`stop` ends the workload"
+  example: "workload: {rate: 10/s, stop: 10s}"
 - within: chain
   local_names: order nodes replicas head tail
   modelled: a chain has the order of `replicas`, from its head to its tail

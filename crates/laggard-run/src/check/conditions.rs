@@ -331,7 +331,9 @@ impl<'a> ConditionJudge<'a> {
         };
         // The ledger keeps the last read that returned something, and a later one may have failed.
         let later = (self.history.operations.iter().rev()).take_while(|later| later.op > read.op);
-        if let Some(end) = later.filter(|it| it.act.is_read()).find_map(|it| it.returned)
+        if let Some(end) = later
+            .filter(|it| it.act.is_read())
+            .find_map(|it| it.returned)
             && end.position > read.position
         {
             return self.verdict(Some(&|| "the last read failed".to_owned()), end.position);
@@ -377,7 +379,8 @@ impl<'a> ConditionJudge<'a> {
         });
         let Some((operation, returned, answer)) = finished.max_by_key(|(_, returned, _)| *returned)
         else {
-            return Verdict::Unknown("no such operation has finished".into());
+            let why = "no such operation has finished; put the claim on a later step, such as `- pause: 3s`";
+            return Verdict::Unknown(why.into());
         };
         let took = returned.time().since(operation.invoked.time());
         let outcome = match (answer.is_ok(), &operation.staleness) {
