@@ -94,11 +94,13 @@ pub(crate) fn replica_name(operation: &RunOperation, snapshot: &Snapshot) -> Str
     if let Some(hit) = operation.cached {
         return snapshot.cache_label(hit.cache);
     }
-    let view = operation
+    // The snapshot's view would be built for this, which reads every key.
+    let replicas = snapshot.run().simulation().replicas();
+    let replica = operation
         .source
         .or(operation.contacts.last().copied())
-        .and_then(|node| snapshot.view.replicas.get(node.index()));
-    view.map_or_else(String::new, |replica| replica.name.to_string())
+        .and_then(|node| replicas.get(node.index()));
+    replica.map_or_else(String::new, |replica| replica.name.to_string())
 }
 
 /// Fails with the error of an operation that has failed.

@@ -554,7 +554,12 @@ fn named_by_student_error() -> HttpError {
 }
 
 fn contains_key(snapshot: &Snapshot, key: &str) -> bool {
-    snapshot.view.keys.iter().any(|known| **known == *key)
+    snapshot
+        .run()
+        .simulation()
+        .keys()
+        .iter()
+        .any(|known| **known == *key)
 }
 
 /// Returns a client behind a load balancer without sticky sessions, so that each request goes to

@@ -16,7 +16,7 @@ mod short_list;
 mod time;
 
 pub use actor_id::ActorId;
-pub use chunked_list::ChunkedList;
+pub use chunked_list::{ChunkedList, KeyList};
 pub use ids::{
     CacheId, ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, WriteId, ZoneId,
 };

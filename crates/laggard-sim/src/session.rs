@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{CausalContext, ClientPolicy, SessionGuarantee, SessionMechanism},
-    base::{KeyId, ShortList, WriteId},
+    base::{KeyId, KeyList, ShortList, WriteId},
     data::{
         CausalDependencies, ConflictResolution, KeyState, RevisionId, Timestamp, Version,
         VersionVector,
@@ -16,7 +16,7 @@ use crate::{
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Session {
     /// Only the keys that the client has used, in the order of their ids.
-    memory: Vec<(KeyId, KeyHistory)>,
+    memory: KeyList<(KeyId, KeyHistory)>,
     /// The largest timestamp in any answer so far. The client sends it to the next replica, to move
     /// that replica's logical clock.
     observed_clock: Option<Timestamp>,
@@ -97,7 +97,13 @@ impl Session {
             // If the client has used every key up to this one, the key's id is also its index, and
             // no search is needed.
             Some((known, _)) if *known == key => Ok(key.index()),
-            _ => self.memory.binary_search_by_key(&key, |(key, _)| *key),
+            _ => {
+                let index = self.memory.partition_point(|(known, _)| *known < key);
+                match self.memory.get(index) {
+                    Some((known, _)) if *known == key => Ok(index),
+                    _ => Err(index),
+                }
+            }
         }
     }
 
@@ -242,7 +248,7 @@ impl Session {
         }
 
         let mut dependencies: Vec<Arc<Version>> = Vec::new();
-        for (_, KeyHistory { token, .. }) in &self.memory {
+        for (_, KeyHistory { token, .. }) in self.memory.iter() {
             if monotonic_writes {
                 dependencies.extend_from_slice(&token.written);
             }
@@ -280,7 +286,7 @@ impl Session {
     /// Forgets the versions that reads must reflect. Keeps the contexts, because the client itself
     /// stores them.
     pub(crate) fn clear_tokens(&mut self) {
-        for (_, memory) in &mut self.memory {
+        for (_, memory) in self.memory.iter_mut() {
             memory.token = SessionToken::default();
             memory.last_read = None;
         }

@@ -234,7 +234,7 @@ pub struct SessionParts {
     /// See [`FocusView::changes`].
     pub focus_changes: u64,
     /// The checker that has followed the run. It gives the verdicts.
-    pub checker: ConsistencyChecker,
+    pub checker: Arc<ConsistencyChecker>,
     pub clock: ClockView,
     pub script: ScriptView,
     pub diagnosis: DiagnosisView,

@@ -80,7 +80,7 @@ impl LiveSession {
         };
         base.with_session(SessionParts {
             focus_changes: self.focus_changes,
-            checker: self.checker.clone(),
+            checker: Arc::clone(&self.checker),
             clock: self.clock_view(is_idle),
             script: self.script_view(),
             diagnosis,
@@ -165,7 +165,7 @@ impl LiveSession {
         if timeline.is_in_past() || can_wait {
             return;
         }
-        self.checker.follow(
+        Arc::make_mut(&mut self.checker).follow(
             timeline.history(),
             timeline.generation(),
             timeline.simulation(),

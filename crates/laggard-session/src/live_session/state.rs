@@ -252,7 +252,7 @@ pub struct LiveSession {
     pub(super) risks: RiskQuestion,
     pub(super) forecaster: Forecaster,
     pub(super) comparison: Option<ComparisonRun>,
-    pub(super) checker: ConsistencyChecker,
+    pub(super) checker: Arc<ConsistencyChecker>,
     /// The number of operations that the run had when `checker` last checked it.
     pub(super) checked_operations: u64,
     pub(super) cache: SnapshotCache,
@@ -379,7 +379,7 @@ impl LiveSession {
             diagnoses: ActiveDiagnoses::default(),
             risks: RiskQuestion::default(),
             notification: Notification::default(),
-            checker: ConsistencyChecker::default(),
+            checker: Arc::default(),
             checked_operations: 0,
             stops: AutomaticStops {
                 breakpoint: None,

@@ -5,7 +5,15 @@
 //!               shared between clones      owned; nearly all changes are made here
 //! ```
 
-use std::{collections::VecDeque, sync::Arc};
+use std::{
+    collections::VecDeque,
+    ops::{Index, IndexMut},
+    sync::Arc,
+};
+
+/// A list with an item for each key. A run with few keys has no shared chunk, and so pays nothing
+/// for the sharing.
+pub type KeyList<T> = ChunkedList<T, 128>;
 
 /// A list that grows at its end and can forget its oldest items.
 ///
@@ -110,6 +118,15 @@ impl<T, const CHUNK: usize> ChunkedList<T, CHUNK> {
         }
     }
 
+    /// Like [`Self::push`], for a list that may well stay at one item.
+    fn push_sparingly(&mut self, item: T) {
+        if self.is_empty() {
+            self.newest.push(item);
+        } else {
+            self.push(item);
+        }
+    }
+
     fn full_len(&self) -> usize {
         self.full_chunks.len() * CHUNK
     }
@@ -144,6 +161,31 @@ impl<T: Clone, const CHUNK: usize> ChunkedList<T, CHUNK> {
             Some(chunk) => Arc::make_mut(chunk).get_mut(index % CHUNK),
             None => self.newest.get_mut(index - full_len),
         }
+    }
+
+    /// Returns all items for a change, oldest first. Copies each chunk that a clone shares.
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut T> {
+        self.full_chunks
+            .iter_mut()
+            .flat_map(|chunk| Arc::make_mut(chunk).iter_mut())
+            .chain(&mut self.newest)
+    }
+
+    /// Inserts an item before the one at `index`. This moves all later items.
+    pub fn insert(&mut self, index: usize, mut item: T) {
+        let mut place = index % CHUNK;
+        for chunk in self.full_chunks.iter_mut().skip(index / CHUNK) {
+            let moved = &mut Arc::make_mut(chunk)[place..];
+            moved.rotate_right(1);
+            item = std::mem::replace(&mut moved[0], item);
+            place = 0;
+        }
+        let place = index.saturating_sub(self.full_len());
+        if let Some(moved @ [_, ..]) = self.newest.get_mut(place..) {
+            moved.rotate_right(1);
+            item = std::mem::replace(&mut moved[0], item);
+        }
+        self.push_sparingly(item);
     }
 
     /// Removes the items from the index `len` on.
@@ -181,15 +223,39 @@ impl<T, const CHUNK: usize> Default for ChunkedList<T, CHUNK> {
     }
 }
 
+impl<T, const CHUNK: usize> Index<usize> for ChunkedList<T, CHUNK> {
+    type Output = T;
+
+    #[inline]
+    fn index(&self, index: usize) -> &T {
+        self.get(index).expect("the index is within the list")
+    }
+}
+
+impl<T: Clone, const CHUNK: usize> IndexMut<usize> for ChunkedList<T, CHUNK> {
+    #[inline]
+    fn index_mut(&mut self, index: usize) -> &mut T {
+        self.get_mut(index).expect("the index is within the list")
+    }
+}
+
+impl<T, const CHUNK: usize> Extend<T> for ChunkedList<T, CHUNK> {
+    fn extend<I: IntoIterator<Item = T>>(&mut self, items: I) {
+        for item in items {
+            self.push_sparingly(item);
+        }
+    }
+}
+
 impl<T, const CHUNK: usize> FromIterator<T> for ChunkedList<T, CHUNK> {
     fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Self {
         let mut list = Self::default();
-        for item in items {
-            list.push(item);
-        }
+        list.extend(items);
         list
     }
 }
+
+impl<T: Eq, const CHUNK: usize> Eq for ChunkedList<T, CHUNK> {}
 
 impl<T: PartialEq, const CHUNK: usize> PartialEq for ChunkedList<T, CHUNK> {
     fn eq(&self, other: &Self) -> bool {
@@ -249,6 +315,23 @@ mod tests {
                     .copied()
                     .eq(0..len)
             );
+        }
+    }
+
+    #[test]
+    fn an_insertion_and_a_change_of_all_items_act_as_in_a_vector_and_leave_a_clone_alone() {
+        for len in 0..14 {
+            let whole: ChunkedList<usize, 4> = (0..len).collect();
+            for index in 0..=len {
+                let (mut list, mut vector) = (whole.clone(), Vec::from_iter(0..len));
+                list.insert(index, 99);
+                vector.insert(index, 99);
+                for item in list.iter_mut().chain(&mut vector) {
+                    *item += 1;
+                }
+                assert!((0..=len).map(|place| list[place]).eq(vector));
+                assert!(whole.iter().copied().eq(0..len));
+            }
         }
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::ActorIds;
 use crate::{
-    base::{KeyId, NodeId, mix},
+    base::{KeyId, KeyList, NodeId, mix},
     data::{ConflictResolution, Dot, KeyState, MergeOutcome, Version},
 };
 
@@ -22,7 +22,7 @@ struct KeySlot {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Store {
     pub(super) me: NodeId,
-    slots: Vec<KeySlot>,
+    slots: KeyList<KeySlot>,
     digest: u64,
     disks_lost: u16,
     /// True once the store has held a version that expires.
@@ -37,7 +37,7 @@ impl Store {
     pub(super) fn new(me: NodeId, keys: usize) -> Self {
         Self {
             me,
-            slots: vec![KeySlot::default(); keys],
+            slots: std::iter::repeat_n(KeySlot::default(), keys).collect(),
             digest: 0,
             disks_lost: 0,
             has_deadlines: false,
@@ -64,7 +64,9 @@ impl Store {
 
     #[cold]
     fn add_slots(&mut self, last: KeyId) {
-        self.slots.resize_with(last.index() + 1, KeySlot::default);
+        let missing = last.index() + 1 - self.slots.len();
+        self.slots
+            .extend(std::iter::repeat_n(KeySlot::default(), missing));
     }
 
     pub(super) fn merge(
@@ -165,7 +167,7 @@ impl Store {
             self.disks_lost = other.disks_lost;
             self.reset_counters();
         }
-        for (slot, old) in self.slots.iter_mut().zip(&other.slots) {
+        for (slot, old) in self.slots.iter_mut().zip(other.slots.iter()) {
             slot.counter = slot.counter.max(old.counter);
         }
     }
@@ -178,14 +180,14 @@ impl Store {
     }
 
     fn reset_counters(&mut self) {
-        for slot in &mut self.slots {
+        for slot in self.slots.iter_mut() {
             slot.counter = 0;
         }
     }
 
     /// Replaces the disk by an empty one.
     pub(super) fn wipe(&mut self) {
-        self.slots.clear();
+        self.slots = KeyList::default();
         self.disks_lost += 1;
         self.digest = 0;
         self.shared = None;

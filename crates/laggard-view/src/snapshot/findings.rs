@@ -32,17 +32,17 @@ impl FindingsView {
             tally: run.ledger().tally,
             losses: on_demand(run, |run| run.ledger().losses(run.simulation())),
             write_outcomes: on_demand(run, write_outcomes),
-            verdicts: verdicts_on_demand(run, ConsistencyChecker::default()),
+            verdicts: verdicts_on_demand(run, Arc::default()),
         }
     }
 }
 
 pub(super) fn verdicts_on_demand(
     run: &Arc<Timeline>,
-    checker: ConsistencyChecker,
+    checker: Arc<ConsistencyChecker>,
 ) -> LazyValue<Vec<PropertyVerdict>> {
     on_demand(run, move |run| {
-        checker.clone().verdicts(
+        ConsistencyChecker::clone(&checker).verdicts(
             run.history(),
             run.generation(),
             run.ledger(),

@@ -6,7 +6,7 @@ use std::{
 };
 
 use laggard_sim::{
-    CacheId, KeyId, OperationId, RunPosition, Simulation, WriteId,
+    CacheId, KeyId, KeyList, OperationId, RunPosition, Simulation, WriteId,
     cache::{BypassReason, CacheEvent, CacheEventKind, CacheMessageKind, CachePolicy, WriteRule},
     scenario::Scenario,
 };
@@ -149,7 +149,7 @@ impl CacheHistory {
         &self,
         op: OperationId,
         staleness: Option<&Staleness>,
-        keys: &[KeyHistory],
+        keys: &KeyList<KeyHistory>,
     ) -> Option<CachedRead> {
         let event = &self.steps.back()?.event;
         let is_shared = matches!(event.kind, CacheEventKind::SharedLoad(_));

@@ -62,7 +62,7 @@ impl Ledger {
             times: self.times_to_consistency().collect(),
             ..TimeToConsistency::default()
         };
-        for history in &self.keys {
+        for history in self.keys.iter() {
             let gone = history.disappeared_writes(simulation, |_| false);
             result.disappeared += history.open.disappeared + gone.len() as u64;
             result.untracked += history.open.untracked;

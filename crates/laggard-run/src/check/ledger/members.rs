@@ -37,7 +37,7 @@ impl Ledger {
             MembershipEvent::Left => {
                 self.on_owners_changed(GapKind::TookOver, position, simulation);
                 let kind = DiscardKind::Left;
-                for history in &mut self.keys {
+                for history in self.keys.iter_mut() {
                     history.note_discards(
                         Discard {
                             node,
@@ -68,14 +68,14 @@ impl Ledger {
 
     fn add_replicas(&mut self, simulation: &Simulation) {
         self.anomalies.set_names(simulation.names());
-        for history in &mut self.keys {
+        for history in self.keys.iter_mut() {
             history.add_replicas(simulation.replicas().len());
         }
     }
 
     fn expect_pending_owners(&mut self, simulation: &Simulation) {
         let placement = Placement::new(simulation.topology(), simulation.settings());
-        for history in &mut self.keys {
+        for history in self.keys.iter_mut() {
             if let Some(pending) = placement.pending_owner(history.key) {
                 history.expect_owner(pending);
             }

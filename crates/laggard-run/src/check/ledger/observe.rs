@@ -392,7 +392,7 @@ impl Ledger {
         self.disturbed = at;
         self.recheck_all_keys(simulation);
         self.keys_with_incomplete_pasts = self.keys.iter().map(|history| history.key).collect();
-        for key in &mut self.keys {
+        for key in self.keys.iter_mut() {
             key.change_owners(OwnerChange { position, kind }, simulation);
         }
         self.set_diverged(

@@ -263,7 +263,7 @@ impl Ledger {
                 && history.is_kept(version, simulation)
         };
         let mut stranded = Vec::new();
-        for history in &self.keys {
+        for history in self.keys.iter() {
             for record in &history.writes {
                 if record.acknowledgement.is_some() && is_stranded(history, &record.version) {
                     stranded.push(&*record.version);
@@ -324,7 +324,7 @@ impl Ledger {
     pub fn write_outcomes(&self, simulation: &Simulation) -> WriteOutcomeCounts {
         let mut counts = WriteOutcomeCounts::default();
         let spreading = LazyCell::new(|| simulation.spreading_writes());
-        for key in &self.keys {
+        for key in self.keys.iter() {
             let is_spreading = |version: &Version| {
                 if key.is_crdt {
                     simulation.is_spreading(version)

@@ -3,8 +3,8 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_sim::{
-    ChunkedList, ClientId, KeyId, NodeId, NodeSet, OperationId, OperationTable, RunPosition,
-    SimDuration, SimTime, Simulation, WriteId,
+    ChunkedList, ClientId, KeyId, KeyList, NodeId, NodeSet, OperationId, OperationTable,
+    RunPosition, SimDuration, SimTime, Simulation, WriteId,
     action::SharedOperation,
     data::{KeyState, Version, VersionName},
     protocol::primary::DiscardReason,
@@ -51,7 +51,7 @@ use crate::check::{
 ///   of the [`ConsistencyChecker`](crate::check::ConsistencyChecker).
 #[derive(Debug, Clone)]
 pub struct Ledger {
-    pub(super) keys: Vec<KeyHistory>,
+    pub(super) keys: KeyList<KeyHistory>,
     pub(super) clients: Vec<ClientHistory>,
     pub(super) diverged_keys: usize,
     pub(super) open: OperationTable<OpenRequest>,
@@ -232,7 +232,7 @@ impl Ledger {
     /// Creates the ledger for a simulation that has not run yet.
     pub fn new(simulation: &Simulation) -> Self {
         let mut ledger = Self {
-            keys: Vec::new(),
+            keys: KeyList::default(),
             clients: Vec::new(),
             diverged_keys: 0,
             open: OperationTable::default(),
