@@ -161,6 +161,18 @@ workload: {{rate: 100/s, reads: 0%, stop: {trial.size}}}"""
     return preset(trial, settings, [])
 
 
+def growing_set(trial: Trial) -> str:
+    steps = [f"{{after: 200ms, add: {{key: cart, value: i{item}}}}}" for item in range(trial.size)]
+    return preset(trial, "data: {cart: {set: []}}", steps)
+
+
+def replica_away(trial: Trial) -> str:
+    """Returns a run in which two replicas gossip for two weeks, until it is cut off."""
+    settings = "cluster: {replication: {leaderless: {anti_entropy: {every: 1s}}}}"
+    steps = ["crash: c", "write: {at: a, key: x, value: new}", "say: It is down.", "pause: 14d"]
+    return preset(trial, settings, steps)
+
+
 def couchdb_conflicts(trial: Trial) -> str:
     settings = f"""system: couchdb
 network: {{latency: 200ms}}

@@ -256,6 +256,11 @@ def slow_cases() -> list[Row]:
     return [
         Row("slow case, leader with loss", 100, "operations", jobs.simulate(inputs.lossy_leader)),
         Row("slow case, siblings", 200, "writes", jobs.simulate(inputs.siblings)),
+        Row("slow case, additions to a set", 300, "additions", jobs.simulate(inputs.growing_set)),
+        fixed(
+            "slow case, handout of two weeks",
+            command("handout input.yaml", "It is down", inputs.replica_away, statuses=(3,)),
+        ),
         Row("slow case, judge appends of 8 clients", 400, "operations", few),
         Row("slow case, judge appends of 36 clients", 360, "operations", dozens, is_fixed=True),
         Row(
