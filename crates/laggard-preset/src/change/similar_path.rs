@@ -14,7 +14,7 @@ use crate::{
         foreign_names::ForeignName,
         known_paths::{all_paths, paths_of_label},
         lightweight_transactions,
-        misplaced_settings::all_synonyms,
+        misplaced_settings::{all_synonyms, synonyms},
     },
 };
 
@@ -111,7 +111,7 @@ impl Likeness {
             Some(Self::MisspeltShortForm)
         } else if name == written_name {
             Some(Self::SameName)
-        } else if all_synonyms(written_name).any(|synonym| synonym == name) {
+        } else if is_synonym(written_name, path) {
             Some(Self::Synonym)
         } else if nearest(written_name, [name]).is_some() {
             Some(Self::MisspeltName)
@@ -120,6 +120,13 @@ impl Likeness {
                 .then_some(Self::SameStem)
         }
     }
+}
+
+/// A word of the screen means a setting of a section, and not a namesake deep in a level or a step.
+fn is_synonym(written: &str, path: &str) -> bool {
+    let is_name = |synonym| path.rsplit('.').next() == Some(synonym);
+    synonyms(written).any(is_name)
+        || (path.matches('.').count() <= 1 && all_synonyms(written).any(is_name))
 }
 
 fn is_below(path: &str, parent: &str) -> bool {
