@@ -18,6 +18,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 VERSION, EXAMPLE, ROUNDS = "0.31.0", "linearizable-register", 5
@@ -103,14 +104,14 @@ script:
 """
 
 
-def replace_last(source, old, new):
+def replace_last(source: str, old: str, new: str) -> str:
     before, found, after = source.rpartition(old)
     if not found:
         sys.exit(f"The example has changed: it lacks `{old}`.")
     return before + new + after
 
 
-def build_stateright(folder):
+def build_stateright(folder: Path) -> Path:
     """Returns the folder of the programs, which are named after the variants of the example."""
     fetcher, crate = folder / "fetcher", folder / "stateright"
     if not crate.exists():
@@ -141,10 +142,10 @@ def build_stateright(folder):
     return crate / "target/release/examples"
 
 
-def timed(words):
+def timed(words: Sequence[str | Path]) -> tuple[float, str]:
     """Returns the CPU seconds of a command, and its output, which is empty if it has reached the limit."""
 
-    def limit():
+    def limit() -> None:
         resource.setrlimit(resource.RLIMIT_CPU, (LIMIT, LIMIT))
 
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
@@ -157,26 +158,33 @@ def timed(words):
     return seconds, done.stdout
 
 
-def stateright_answer(output):
+def extract(pattern: str, output: str) -> str:
+    found = re.search(pattern, output)
+    if not found:
+        sys.exit(f"This output lacks `{pattern}`:\n{output}")
+    return found[1]
+
+
+def stateright_answer(output: str) -> str:
     if found := re.search(r'"linearizable" counterexample Path\[(\d+)\]', output):
         return f"a counterexample of {found[1]} deliveries"
-    return f"linearizable ({int(re.search(r'Done.*unique=(\d+)', output)[1]):,} states)"
+    return f"linearizable ({int(extract(r'Done.*unique=(\d+)', output)):,} states)"
 
 
-def laggard_answer(output):
-    return re.search(r"not linearizable +(.*)", output)[1]
+def laggard_answer(output: str) -> str:
+    return extract(r"not linearizable +(.*)", output)
 
 
-def laggard_counterexample(output):
+def laggard_counterexample(output: str) -> str:
     return f"a counterexample with {output.count('do: drop')} lost messages"
 
 
-def compare(laggard, folder):
+def compare(laggard: str, folder: Path) -> None:
     programs = build_stateright(folder)
     blocking, off = folder / "blocking.yaml", folder / "off.yaml"
     for preset in blocking, off:
         preset.write_text(PRESET % preset.stem)
-    rows = [
+    rows: list[tuple[str, str, list[str | Path], Callable[[str], str]]] = [
         ("stateright, depth first", "no", [programs / "depth-first", "check", "2"], stateright_answer),
         ("stateright, breadth first", "no", [programs / "breadth-first", "check", "2"], stateright_answer),
         ("`laggard why --bad-run`", "no", [laggard, "why", off, "--bad-run=not-linearizable"], laggard_counterexample),
@@ -184,7 +192,7 @@ def compare(laggard, folder):
         ("stateright, depth first", "yes", [programs / "abd", "check", "2"], stateright_answer),
         ("`laggard why`", "yes", [laggard, "why", blocking], laggard_answer),
     ]
-    results = [[] for _ in rows]
+    results: list[list[tuple[float, str]]] = [[] for _ in rows]
     for _ in range(ROUNDS):
         for (_, _, words, _), runs in zip(rows, results):
             if all(seconds < SLOW for seconds, _ in runs):

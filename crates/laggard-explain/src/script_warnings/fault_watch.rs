@@ -535,7 +535,7 @@ impl FaultWatch {
                         | SqlEvent::TimedOut { .. }
                         | SqlEvent::Disconnected { .. }
                         | SqlEvent::Received { .. }
-                        | SqlEvent::Ready { .. },
+                        | SqlEvent::Ready,
                     )
                     | ReplicationEvent::Resynced {
                         how: Resync::Partial { missed: 0 },

@@ -173,7 +173,7 @@ pub(crate) fn alternatives_at(path: &DocumentPath) -> Alternatives {
                 (PathSegment::Key(_), None) => Some(form.other_entries).filter(|it| it.is_object()),
                 (PathSegment::Index(_), _) => form.schema.get("items"),
             });
-        schema.map(alternatives_of).unwrap_or_default()
+        schema.map_or_default(alternatives_of)
     };
     path.segments().iter().fold(alternatives_of(&SCHEMA), below)
 }
