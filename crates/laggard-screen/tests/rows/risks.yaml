@@ -20,7 +20,7 @@
   steps:
     - keys: ': "quorum" Enter w (5 s) 2 r (5 s) 3 r (7 s) e (1 s) Enter'
       shows: [WENT BACK, with message loss, u your run]
-    - {keys: e (1 s), shows: [Why did Ann read], lacks: [Nothing went wrong]}
+    - {keys: e (1 s), shows: [Why did Ann read, "to lima was dropped. So w"], lacks: [Nothing went wrong]}
     - {keys: 'Esc V "branch" Enter', shows: [two runs on one clock]}
     - keys: V , , , u
       shows: ["Undone: the run with message loss", Ann read  green]
