@@ -375,7 +375,7 @@ impl FaultWatch {
             home.has_home.then_some(home.node),
             latest.map(|write| write.node),
         ]
-        .map(|node| node.filter(|_| is_read));
+        .map(|node| if is_read { node } else { None });
         self.credit(|target| {
             let is_avoided = match target {
                 Target::Replica(down, _) => {

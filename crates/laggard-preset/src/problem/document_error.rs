@@ -192,7 +192,11 @@ impl DocumentError {
         let is_useful = self.help.is_none()
             || valid.clone().into_iter().count() <= MAX_NAMES
             || nearest(written, valid.clone()).is_some();
-        let help = suggestion(written, valid).filter(|_| is_useful);
+        let help = if is_useful {
+            suggestion(written, valid)
+        } else {
+            None
+        };
         Self {
             help: help.or(self.help),
             ..self

@@ -365,7 +365,7 @@ fn a_file_that_is_no_preset_gets_one_clear_problem() {
         files.map(check).join("\n"),
         r"error: `test.yaml` is empty
  |
- = help: a preset needs at least a title, such as `title: Split brain`
+ = help: a preset needs at least one setting, such as `title: Split brain`
 
 error: expected a map, found a list
  --> test.yaml:1:1

@@ -103,7 +103,10 @@ impl Draft {
         let (slot, target) = entry_mut(&mut self.value, correction.target.segments())?;
         let old = match &correction.value {
             CorrectedValue::Moved => {
-                *slot = written.filter(|_| slot.is_null())?;
+                if !slot.is_null() {
+                    return None;
+                }
+                *slot = written?;
                 Some(wrong.clone())
             }
             CorrectedValue::Exact(yaml) | CorrectedValue::Example(yaml) => {

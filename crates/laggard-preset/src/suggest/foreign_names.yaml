@@ -67,7 +67,7 @@
 - within: chain
   local_names: order nodes replicas head tail
   modelled: a chain has the order of `replicas`, from its head to its tail
-  example: "cluster: {replicas: [head, middle, tail], replication: chain}"
+  example: "cluster: {replicas: [head, middle, tail]}"
 - within: latency
   local_names: p50 p90 p95 p99 p999 percentiles
   modelled: a latency can be given by its `median` and its `p99` alone

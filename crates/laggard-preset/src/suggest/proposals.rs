@@ -71,7 +71,11 @@ pub(crate) fn for_unknown_key(
     corrections.examples.extend(mistake.as_kind(&valid));
 
     let is_in_script = path.keys().next() == Some("script");
-    let foreign = foreign.or_else(|| foreign_name_of(key).filter(|_| !is_in_script));
+    let foreign = if is_in_script {
+        foreign
+    } else {
+        foreign.or_else(|| foreign_name_of(key))
+    };
     if let Some(foreign) = foreign.filter(|foreign| foreign.suits(system) || system.is_none()) {
         // Under a system, a map has that system's own settings.
         if system.is_some() && !is_word(mistake.value) {
@@ -97,7 +101,7 @@ pub(crate) fn for_unknown_key(
         corrections.examples.extend(mistake.examples_for(&target));
     }
 
-    if let Some(help) = short_form_help(key).filter(|_| !is_in_script) {
+    if !is_in_script && let Some(help) = short_form_help(key) {
         corrections.examples.clear();
         corrections.otherwise = Some(with_own_names(&help, document));
     } else {
@@ -159,7 +163,11 @@ impl UnknownKey<'_> {
         }
         let homes = homes(self.key, self.document);
         let is_home = |target: &DocumentPath| homes.iter().any(|home| home.path == *target);
-        let below = search(&self.here, self.map.schema).filter(|_| self.here != root);
+        let below = if self.here == root {
+            None
+        } else {
+            search(&self.here, self.map.schema)
+        };
         for target in below.iter().chain(&anywhere).filter(has_same_name) {
             let moved = self.moved_to(target);
             corrections
@@ -288,9 +296,11 @@ impl UnknownKey<'_> {
 
     /// Proposes the setting that the value names, as `counter` for `type: counter`.
     fn as_kind(&self, valid: &[&str]) -> Option<Correction> {
-        let is_kind = KIND_WORDS.split(' ').any(|word| word == self.key);
+        if KIND_WORDS.split(' ').all(|word| word != self.key) {
+            return None;
+        }
         let value = self.value.trim_matches(['"', '\'']);
-        let mut names = valid.iter().filter(|_| is_kind);
+        let mut names = valid.iter();
         let target = self
             .here
             .key(*names.find(|name| is_same_name(value, name))?);
