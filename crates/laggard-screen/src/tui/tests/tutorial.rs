@@ -79,8 +79,9 @@ fn part_of(page: &'static str, from: &str, to: &str) -> &'static str {
 fn the_keys_of_the_readme_give_what_it_promises_at_any_pace() {
     let section = part_of(README, "## Read an old", "\n## ");
     for pace in PACES.into_iter().chain([30]) {
-        let driver = reader::follow_tables(section, "favorite-color", pace);
-        assert_eq!(driver.values(), ["green"; 3], "{pace} s");
+        let mut driver = reader::follow_tables(section, "favorite-color", pace);
+        driver.wait_secs(5);
+        assert_eq!(driver.values(), ["red"; 3], "{pace} s");
     }
 }
 
