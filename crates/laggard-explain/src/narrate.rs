@@ -138,6 +138,11 @@ impl Narrator<'_> {
         self.line_with(fact, Detail::Full)
     }
 
+    /// Returns true if the event list shows `fact`. This is much cheaper than [`Self::line`].
+    pub fn is_listed(self, fact: &Fact) -> bool {
+        self.category(fact).is_some()
+    }
+
     /// Works like [`Self::line`], but says only as much as `detail` asks for.
     pub fn line_with(self, fact: &Fact, detail: Detail) -> Option<EventLine> {
         let line = self.line_without_text(fact)?;

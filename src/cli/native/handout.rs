@@ -154,7 +154,7 @@ fn sheets(
     for lesson in loaded {
         let content = play(lesson, args);
         *status = warn_of_early_end(&content.report.timeline).max(*status);
-        if content.events.is_empty() && lesson.is_silent() {
+        if content.event_times.is_empty() && lesson.is_silent() {
             return Err(NothingToPrint::Worksheet(lesson.preset.clone()).into());
         }
         lessons.push(content);

@@ -6,7 +6,7 @@ use std::{iter::Zip, slice::Iter, sync::Arc};
 use laggard_explain::{EventLine, Narrator};
 use laggard_run::RunReport;
 use laggard_sim::{
-    RunPosition, Seed,
+    RunPosition, Seed, SimTime,
     scenario::{Drawing, Lesson, PredictionChoice, Scenario, ScriptStep, StepAction},
 };
 use laggard_support::shell::shell_quote;
@@ -17,6 +17,9 @@ use crate::{
     link::RunLink,
     print::replay::{Moment, Replay},
 };
+
+/// The greatest number of rows in the table of events.
+const MAX_LISTED_EVENTS: usize = 500;
 
 /// How to open the preset from the command line and in the web page.
 #[derive(Debug, Clone, Default)]
@@ -37,8 +40,10 @@ pub struct HandoutContent {
     pub reference: PresetReference,
     pub seed: Seed,
     pub items: Vec<HandoutItem>,
-    /// Every event of the run.
-    pub events: Vec<EventLine>,
+    /// The first events of the run, as many as a page lists.
+    pub first_events: Vec<EventLine>,
+    /// The time of every event of the run.
+    pub event_times: Vec<SimTime>,
     pub report: RunReport,
 }
 
@@ -94,15 +99,23 @@ impl AnsweredQuestion {
 impl HandoutContent {
     /// Plays the preset and collects its narration.
     pub fn of(scenario: &Arc<Scenario>, seed: Seed, reference: PresetReference) -> Self {
-        let mut events = Vec::new();
+        let mut first_events = Vec::new();
+        let mut event_times = Vec::new();
         let report = laggard_explain::run(scenario, seed, |timeline, fact| {
-            events.extend((Narrator { timeline }).line(fact));
+            let narrator = Narrator { timeline };
+            if narrator.is_listed(fact) {
+                event_times.push(fact.position.time);
+                if first_events.len() < MAX_LISTED_EVENTS {
+                    first_events.extend(narrator.line(fact));
+                }
+            }
         });
         let mut content = Self {
             reference,
             seed,
             items: Vec::new(),
-            events,
+            first_events,
+            event_times,
             report,
         };
 
@@ -307,11 +320,11 @@ impl HandoutContent {
                 // Only a request has a single event that shows its answer. A `judge` step has no
                 // such event.
                 if matches!(step.action, StepAction::Request { .. }) {
-                    question.event = self
-                        .events
-                        .iter()
-                        .rfind(|event| event.position <= *at)
-                        .cloned();
+                    let narrator = Narrator {
+                        timeline: &timeline,
+                    };
+                    let mut newest_first = timeline.fact_log().facts().rev();
+                    question.event = newest_first.find_map(|fact| narrator.line(fact));
                 }
             }
             break;

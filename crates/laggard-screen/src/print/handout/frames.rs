@@ -19,11 +19,7 @@ const QUIET_GAP_DIVISOR: u64 = 2;
 pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> Vec<RunPosition> {
     let mut milestones: Vec<RunPosition> = content.narration().map(|line| line.position).collect();
     let times: Vec<SimTime> = milestones.iter().map(|milestone| milestone.time).collect();
-    let events = content
-        .events
-        .iter()
-        .map(|event| event.position.time)
-        .chain([SimTime::ZERO]);
+    let events = content.event_times.iter().copied().chain([SimTime::ZERO]);
     milestones.extend(
         events
             .filter(|at| times.binary_search(at).is_err())

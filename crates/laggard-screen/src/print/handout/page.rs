@@ -29,8 +29,6 @@ const MAX_BYTES: usize = 1_000_000;
 /// The shortest time between two frames. It doubles until the page is within its limits.
 const MIN_FRAME_INTERVAL: SimDuration = SimDuration::millis(20);
 const MAX_DOUBLINGS: u32 = 16;
-/// The greatest number of rows in the table of events.
-const MAX_EVENTS: usize = 500;
 
 /// Returns the handout as an HTML page.
 pub fn page(content: &HandoutContent) -> String {
@@ -332,7 +330,7 @@ impl<'a> HandoutPage<'a> {
     fn events(&self) -> String {
         let mut text =
             String::from("<details id=\"events\"><summary>All events of the run</summary><table>");
-        for event in self.content.events.iter().take(MAX_EVENTS) {
+        for event in &self.content.first_events {
             let frame = self.frame_index(event.position);
             let link = format!(
                 "<a class=\"when\" href=\"#t={}\">{}</a>",
@@ -342,7 +340,7 @@ impl<'a> HandoutPage<'a> {
             let _ = write!(text, "\n<tr><td>{link}</td><td>{words}</td></tr>");
         }
         text += "</table>";
-        let hidden = self.content.events.len().saturating_sub(MAX_EVENTS);
+        let hidden = self.content.event_times.len() - self.content.first_events.len();
         if hidden > 0 {
             let _ = write!(
                 text,
