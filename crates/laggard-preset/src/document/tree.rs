@@ -168,6 +168,13 @@ impl DocumentTree {
             .collect()
     }
 
+    /// Returns true if any map in the document has this key.
+    pub(crate) fn has_key(&self, key: &str) -> bool {
+        self.nodes.iter().any(
+            |node| matches!(&node.content, NodeContent::Map(entries) if entries.contains_key(key)),
+        )
+    }
+
     /// Returns the sorted paths of all values, including those that aliases repeat.
     pub fn paths(&self) -> Vec<DocumentPath> {
         let mut paths = Vec::new();

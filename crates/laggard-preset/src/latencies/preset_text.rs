@@ -141,10 +141,11 @@ fn expand(
     root_path: &str,
     folder: &Path,
 ) -> Result<ExpandedText, LocatedError> {
+    let paths = document.has_key("measured").then(|| document.paths());
     // An alias gives one place in the text several paths, so the places are keyed by offset.
-    let places: BTreeMap<usize, DocumentPath> = document
-        .paths()
+    let places: BTreeMap<usize, DocumentPath> = paths
         .into_iter()
+        .flatten()
         .filter(|path| is_measured(&full_keys(root_path, path)))
         .map(|path| (document.key_range(&path).start, path))
         .collect();
