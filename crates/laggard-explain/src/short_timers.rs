@@ -29,6 +29,9 @@ impl ShortTimer {
     pub fn find(simulation: &Simulation) -> Option<Self> {
         let protocol = &simulation.settings().protocol;
         let (key, limit) = answer_timeout(protocol)?;
+        if simulation.network().slow_round_trip_bound() < limit {
+            return None;
+        }
         let members = || simulation.member_ids();
         let (round_trip, Reverse(between)) = members()
             .flat_map(|a| members().filter(move |b| a < *b).map(move |b| [a, b]))

@@ -97,11 +97,9 @@ impl fmt::Display for ShivizLimit {
 ///
 /// Fails if the simulation has no such key.
 pub fn find_key(simulation: &Simulation, name: &str) -> Result<KeyId, ExportError> {
-    let keys = simulation.keys();
-    let index = keys.iter().position(|key| **key == *name);
-    index
-        .map(KeyId::at)
-        .ok_or_else(|| ExportError::NoSuchKey(keys.to_vec()))
+    simulation
+        .key_named(name)
+        .ok_or_else(|| ExportError::NoSuchKey(simulation.keys().to_vec()))
 }
 
 impl ExportedRun {

@@ -26,9 +26,10 @@ pub(crate) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> O
     for version in operation.versions() {
         vector.join(&version.history());
     }
+    let names = snapshot.run().simulation().names();
     let entries: BTreeMap<String, u32> = vector
         .entries()
-        .map(|(actor, count)| (snapshot.view.actor_name(actor), count))
+        .map(|(actor, count)| (names.actor(actor), count))
         .collect();
     (!entries.is_empty()).then(|| to_ascii(&Json::from_iter(entries).to_string()))
 }
@@ -61,9 +62,10 @@ pub(crate) fn parse_context(
         known.join(&state.history());
     }
 
+    let names = snapshot.run().simulation().names();
     let actors: BTreeMap<String, ActorId> = known
         .entries()
-        .map(|(actor, _)| (snapshot.view.actor_name(actor), actor))
+        .map(|(actor, _)| (names.actor(actor), actor))
         .collect();
     let entry = |(name, count): (String, u32)| Some((*actors.get(&name)?, count));
     let vector = entries

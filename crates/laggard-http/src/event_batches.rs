@@ -61,7 +61,7 @@ pub(crate) async fn publish_events(
 /// Formats the events after `cursor`.
 pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> EventText {
     let EventCursor { step, generation } = cursor;
-    let now = snapshot.view.position;
+    let now = snapshot.run().position();
     let mut text = String::new();
     let mut since = step;
     if now.step < step || snapshot.run().generation() != generation {

@@ -10,7 +10,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use laggard_sim::{
-    ClusterView, CommandError, KeyId, NodeId, WriteId,
+    CommandError, KeyId, NodeId, Simulation, WriteId,
     action::{CausalContext, KeyOperation, WritePrecondition},
     data::{KeyState, Value, Version},
 };
@@ -211,8 +211,9 @@ impl KeyRequest {
             }
         };
         let snapshot = self.service.snapshot();
-        let key = self.key_id(&snapshot.view);
-        if !snapshot.view.settings.has_conditional_writes(key) {
+        let simulation = snapshot.run().simulation();
+        let key = self.key_id(simulation);
+        if !simulation.settings().has_conditional_writes(key) {
             return Err(CallError::from(CommandError::NoConditionalWrites).into());
         }
 
@@ -236,15 +237,17 @@ impl KeyRequest {
     }
 
     /// Returns the id of the key, or the id that a new key would get.
-    fn key_id(&self, view: &ClusterView) -> KeyId {
-        let index = view.keys.iter().position(|key| **key == *self.resource.key);
-        index.map_or_else(|| KeyId::next_free(&view.keys), KeyId::at)
+    fn key_id(&self, simulation: &Simulation) -> KeyId {
+        let known = simulation.key_named(&self.resource.key);
+        known.unwrap_or_else(|| KeyId::next_free(simulation.keys()))
     }
 
     fn version_mismatch(&self, expected: WriteId) -> HttpError {
         let snapshot = self.service.snapshot();
-        let view = &snapshot.view;
-        let conflicts = view.settings.conflict_resolution(self.key_id(view));
+        let simulation = snapshot.run().simulation();
+        let conflicts = simulation
+            .settings()
+            .conflict_resolution(self.key_id(simulation));
         let status = if conflicts.keeps_revisions() {
             StatusCode::CONFLICT
         } else {

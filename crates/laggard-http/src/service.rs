@@ -10,7 +10,6 @@ use axum::{
     extract::{Query, State},
     http::{HeaderMap, HeaderName, StatusCode, request::Parts},
 };
-use laggard_export::find_key;
 use laggard_preset::problem::nearest;
 use laggard_run::{CommandSource, check::run_history::RunOperation};
 use laggard_session::{
@@ -183,7 +182,7 @@ impl ClusterService {
     pub(crate) async fn key_states(&self, key: &str) -> HttpResult<Option<Vec<KeyState>>> {
         let key = key.to_owned();
         let read = move |simulation: &Simulation| {
-            let key = find_key(simulation, &key).ok()?;
+            let key = simulation.key_named(&key)?;
             let nodes = simulation.node_ids();
             Some(
                 nodes
@@ -347,7 +346,11 @@ impl ClusterService {
         }
         let snapshot = self.snapshot();
         if let Some(level) = request.level
-            && let Err(unfit) = snapshot.view.settings.check_level(level, action.kind())
+            && let Err(unfit) = snapshot
+                .run()
+                .simulation()
+                .settings()
+                .check_level(level, action.kind())
         {
             let advice = "Choose another level, or leave it out to use the cluster's default.";
             return Err(HttpError::bad_request(
@@ -441,7 +444,7 @@ impl ClusterService {
         };
 
         let snapshot = self.snapshot();
-        let replicas = || snapshot.view.replicas.iter().map(|replica| &*replica.name);
+        let replicas = snapshot.run().simulation().replicas();
         let phone = find_participant(&self.class, &parts.headers)?;
         let source = if phone.is_some() {
             PHONE_SOURCE
@@ -490,7 +493,7 @@ impl ClusterService {
             at: options
                 .at
                 .as_deref()
-                .map(|name| parse_replica(name, replicas()))
+                .map(|name| parse_replica(name, replicas.iter().map(|replica| &*replica.name)))
                 .transpose()?,
             level: options.level.as_deref().map(parse_level).transpose()?,
             ttl: options
@@ -554,12 +557,7 @@ fn named_by_student_error() -> HttpError {
 }
 
 fn contains_key(snapshot: &Snapshot, key: &str) -> bool {
-    snapshot
-        .run()
-        .simulation()
-        .keys()
-        .iter()
-        .any(|known| **known == *key)
+    snapshot.run().simulation().key_named(key).is_some()
 }
 
 /// Returns a client behind a load balancer without sticky sessions, so that each request goes to

@@ -195,12 +195,12 @@ impl ActorHandle {
     /// Returns [`CallError::Closed`] if the network actor has stopped, and
     /// [`CallError::FloodedDuringCall`] if a flood has stopped the run.
     pub async fn wait(&mut self, span: SimDuration) -> Result<(), CallError> {
-        let end = self.fresh_snapshot().await.view.position.time + span;
+        let end = self.fresh_snapshot().await.run().position().time + span;
         self.requests
             .send(SessionRequest::Wait(span))
             .map_err(|_| CallError::Closed)?;
         let has_arrived = |snapshot: &Arc<Snapshot>| {
-            snapshot.view.position.time >= end && snapshot.clock.state == ClockState::Stopped
+            snapshot.run().position().time >= end && snapshot.clock.state == ClockState::Stopped
         };
         let is_over =
             |snapshot: &Arc<Snapshot>| has_arrived(snapshot) || snapshot.flood().is_some();
@@ -857,8 +857,10 @@ impl Actor {
     /// events are due, the actor performs only one slice before it handles the request.
     fn catch_up_fully(&mut self) {
         let deadline = wall_now() + MAX_CATCH_UP_TIME;
-        // During a burst the actor has not slept, and the check would take longer than the answer.
-        let was_idle = self.publish_due.is_none() && self.live.is_settled();
+        // The last check takes longer than an answer. A stopped clock has nothing to catch up on,
+        // and during a burst the actor has not slept.
+        let was_idle =
+            self.live.is_running() && self.publish_due.is_none() && self.live.is_settled();
         self.catch_up();
         while was_idle && self.is_behind && wall_now() < deadline {
             self.catch_up();

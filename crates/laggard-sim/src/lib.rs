@@ -72,8 +72,8 @@ pub mod work;
 pub use base::{
     ActorId, CacheId, ChunkedList, ClientId, KeyId, KeyList, LazyValue, LocalTime, MessageId,
     NodeId, NodeSet, OperationId, OperationTable, PartitionId, Probability, RandomPurpose,
-    RandomStream, RunPosition, Seed, SharedSort, ShortList, SimDuration, SimTime, WriteId, ZoneId,
-    describe_skew, percentile,
+    RandomStream, RunPosition, Seed, SharedSet, SharedSort, ShortList, SimDuration, SimTime,
+    WriteId, ZoneId, describe_skew, percentile,
 };
 #[cfg(debug_assertions)]
 #[doc(hidden)]

@@ -42,6 +42,7 @@ mod halt;
 mod halt_reason;
 #[cfg(debug_assertions)]
 pub mod injected_bug;
+mod key_names;
 mod members;
 mod names;
 mod network;

@@ -700,6 +700,5 @@ fn known_key(run: &Timeline, key: KeyId) -> KeyId {
 /// Finds a key of the run `from` in the run `to`, which may lack it or number its keys differently.
 pub fn counterpart_of_key(key: KeyId, from: &Timeline, to: &Timeline) -> Option<KeyId> {
     let name = from.simulation().keys().get(key.index())?;
-    let mut names = to.simulation().keys().iter();
-    names.position(|other| other == name).map(KeyId::at)
+    to.simulation().key_named(name)
 }

@@ -484,7 +484,7 @@ fn satisfies(held: &KeyState, condition: &ReplicaCondition, simulation: &Simulat
         }
         ReplicaCondition::Holds(value) => matches!(held.versions(), [one] if one.value == *value),
         ReplicaCondition::Lacks(value) => {
-            let has = |held: &Value| held == value || held.elements().contains(value);
+            let has = |held: &Value| held == value || held.elements().any(|it| it == value);
             !held
                 .all_versions()
                 .iter()

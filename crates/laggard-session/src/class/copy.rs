@@ -97,7 +97,10 @@ impl ClassCopy {
         };
         match operation {
             CopyOperation::Read(key) => {
-                let key = find_key(main_timeline, &key).ok_or(CommandError::NoSuchKey)?;
+                let key = main_timeline
+                    .simulation()
+                    .key_named(&key)
+                    .ok_or(CommandError::NoSuchKey)?;
                 let mut fork = main_timeline.fork();
                 let client = find_or_join(&mut fork, READER, self.reads)?;
                 self.reads += 1;
@@ -224,17 +227,8 @@ fn unique_name(participant: &Participant) -> Arc<str> {
     format!("{}.{}", participant.name, participant.number).into()
 }
 
-fn find_key(timeline: &Timeline, name: &str) -> Option<KeyId> {
-    timeline
-        .simulation()
-        .keys()
-        .iter()
-        .position(|key| **key == *name)
-        .map(KeyId::at)
-}
-
 fn find_or_add_key(timeline: &mut Timeline, name: Arc<str>) -> Result<KeyId, CommandError> {
-    if let Some(key) = find_key(timeline, &name) {
+    if let Some(key) = timeline.simulation().key_named(&name) {
         return Ok(key);
     }
     let key = KeyId::next_free(timeline.simulation().keys());

@@ -318,8 +318,8 @@ fn resolve_key(
     kind: OperationKind,
     commands: &mut Vec<Command>,
 ) -> Result<KeyId, CommandError> {
-    match simulation.keys().iter().position(|known| *known == key) {
-        Some(index) => Ok(KeyId::at(index)),
+    match simulation.key_named(&key) {
+        Some(key) => Ok(key),
         None if kind == OperationKind::Read => Err(CommandError::NoSuchKey),
         None => {
             commands.push(Command::AddKey(key));

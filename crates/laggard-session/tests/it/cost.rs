@@ -11,9 +11,9 @@ use laggard_session::{
     AutoPause, CallerKind, ExternalCall, PausedClockPolicy, SessionOptions, spawn,
 };
 use laggard_sim::{
-    ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
+    ClientId, KeyId, NodeId, Seed, SimDuration, SimTime, Simulation,
     action::{ClientOperation, ClientSpec, Command, KeyOperation},
-    data::Value,
+    data::{CrdtUpdate, Value},
     scenario::Scenario,
 };
 use laggard_testkit::{UnlessHalted as _, scenario};
@@ -170,6 +170,34 @@ fn the_call_of_a_new_client_costs_the_same_however_many_keys_there_are() {
     let few = bytes_with(20);
     let many = bytes_with(2_000);
     assert!(many < 3 * few, "allocated: {few} bytes, then {many}");
+}
+
+#[test]
+fn a_member_of_a_replica_set_keeps_little_about_each_other_member() {
+    let bytes = |replicas: u64| {
+        let text = format!("system: redis\ncluster: {{replicas: {replicas}}}");
+        let scenario = Arc::new(scenario(&text));
+        measure(|| drop(Simulation::new(scenario, Seed(1)))).bytes_max / replicas
+    };
+    let growth = bytes(400) - bytes(100);
+    assert!(
+        growth < 4 * 300,
+        "300 further members cost each member {growth} bytes"
+    );
+}
+
+#[test]
+fn an_addition_copies_only_a_part_of_its_set() {
+    assert_linear(250, |count| {
+        let mut timeline = Timeline::new(slow_cluster("data: {cart: {set: []}}"), Seed(1));
+        measure(|| {
+            for item in 0..count {
+                let add = KeyOperation::Update(CrdtUpdate::Add(Value::text(&format!("i{item}"))));
+                let operation = ClientOperation::new(ClientId(0), KeyId(0), add);
+                apply(&mut timeline, Command::Submit(operation));
+            }
+        })
+    });
 }
 
 #[test]

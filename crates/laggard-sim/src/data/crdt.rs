@@ -15,7 +15,7 @@
 use std::sync::Arc;
 
 use super::{CrdtUpdate, Dot, Timestamp, Value, Version, VersionName, VersionVector};
-use crate::base::{ActorId, KeyId, WriteId};
+use crate::base::{ActorId, KeyId, SharedSet, WriteId};
 
 /// The kind of value that a key holds; it never changes during a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -71,10 +71,14 @@ struct PnCounter {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct GCounter(Vec<u64>);
 
-/// A sorted list of elements, each with the dot of its add. After concurrent adds, an element
-/// appears once for each.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-struct OrSet(Vec<(Value, Dot)>);
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct OrSet {
+    /// Each element with the dot of its add. After concurrent adds, an element appears once for
+    /// each.
+    adds: SharedSet<(Value, Dot)>,
+    /// The elements of `adds`. The state's value shares them.
+    elements: SharedSet<Value>,
+}
 
 impl ValueKind {
     /// Returns true for values that merge without conflicts.
@@ -111,11 +115,10 @@ impl CrdtState {
     pub fn initial(kind: ValueKind, version: &Version) -> Self {
         let contents = match (kind, &version.value) {
             (ValueKind::Set, value) => {
-                let elements = value
+                let adds = value
                     .elements()
-                    .iter()
                     .map(|element| (element.clone(), version.dot));
-                CrdtContents::Set(OrSet(elements.collect()))
+                CrdtContents::Set(OrSet::of(adds.collect()))
             }
             (_, Value::Number(start)) => CrdtContents::Counter(PnCounter {
                 start: *start,
@@ -232,11 +235,12 @@ impl CrdtState {
     }
 
     /// Returns the elements of a set, each with the dot of its add. A counter has none.
-    pub fn adds(&self) -> &[(Value, Dot)] {
-        match &self.contents {
-            CrdtContents::Set(elements) => &elements.0,
-            CrdtContents::Counter(_) => &[],
-        }
+    pub fn adds(&self) -> impl Iterator<Item = &(Value, Dot)> {
+        let adds = match &self.contents {
+            CrdtContents::Set(set) => Some(&set.adds),
+            CrdtContents::Counter(_) => None,
+        };
+        adds.into_iter().flat_map(SharedSet::iter)
     }
 
     /// Returns the sum of a counter's increments by `actor`, as far as this state has seen them.
@@ -297,9 +301,7 @@ impl CrdtContents {
     fn value(&self) -> Value {
         match self {
             Self::Counter(counter) => Value::Number(counter.value()),
-            Self::Set(elements) => {
-                Value::set(elements.0.iter().map(|(element, _)| element.clone()))
-            }
+            Self::Set(set) => Value::Set(set.elements.clone()),
         }
     }
 
@@ -370,31 +372,37 @@ impl GCounter {
 }
 
 impl OrSet {
+    fn of(adds: SharedSet<(Value, Dot)>) -> Self {
+        let elements = adds.iter().map(|(element, _)| element.clone()).collect();
+        Self { adds, elements }
+    }
+
     /// Adds `element`. The new dot replaces the element's earlier dots.
     fn add(&mut self, element: &Value, dot: Dot) {
         self.remove(element);
-        let entry = (element.clone(), dot);
-        let place = self.0.binary_search(&entry).unwrap_or_else(|place| place);
-        self.0.insert(place, entry);
+        self.adds = self.adds.with(&(element.clone(), dot));
+        self.elements = self.elements.with(element);
     }
 
     fn remove(&mut self, element: &Value) {
-        self.0.retain(|(held, _)| held != element);
+        while let Some(add) = self.adds.first_from(|(held, _)| held < element)
+            && add.0 == *element
+        {
+            self.adds = self.adds.without(add);
+            self.elements = self.elements.without(element);
+        }
     }
 
     /// Merges two sets. `seen` and `other_seen` are the states that contain them.
     fn join(&self, seen: &CrdtState, other: &Self, other_seen: &CrdtState) -> Self {
-        let has = |elements: &Self, entry: &(Value, Dot)| elements.0.binary_search(entry).is_ok();
         let own = self
-            .0
+            .adds
             .iter()
-            .filter(|entry| has(other, entry) || !other_seen.covers(entry.1));
+            .filter(|add| !other_seen.covers(add.1) || other.adds.contains(add));
         let others = other
-            .0
+            .adds
             .iter()
-            .filter(|entry| !has(self, entry) && !seen.covers(entry.1));
-        let mut kept: Vec<(Value, Dot)> = own.chain(others).cloned().collect();
-        kept.sort_unstable();
-        Self(kept)
+            .filter(|add| !seen.covers(add.1) && !self.adds.contains(add));
+        Self::of(own.chain(others).cloned().collect())
     }
 }

@@ -20,6 +20,8 @@ pub(super) struct SiblingSet {
     /// The join of all contexts. Revisions have none, because their paths must be compared anyway,
     /// and their contexts grow with every conflict.
     ancestors: Option<VersionVector>,
+    /// The number of revisions before the first delete. Deletes rank last.
+    edits: usize,
     has_dependencies: bool,
     digest: u64,
 }
@@ -43,6 +45,7 @@ impl SiblingSet {
         Self {
             ids,
             ancestors: (!has_revisions).then(|| VersionVector::from_entries(contexts)),
+            edits: versions.partition_point(|version| !version.value.is_tombstone()),
             has_dependencies: versions
                 .iter()
                 .any(|version| version.dependencies.is_some()),
@@ -79,10 +82,7 @@ impl SiblingSet {
         if let [only] = self.versions.as_slice() {
             return only.covers(write);
         }
-        let edits = self
-            .versions
-            .partition_point(|version| !version.value.is_tombstone());
-        let (edits, deletes) = self.versions.split_at(edits);
+        let (edits, deletes) = self.versions.split_at(self.edits);
         revision_covers(edits, write) || revision_covers(deletes, write)
     }
 }
@@ -92,11 +92,17 @@ impl SiblingSet {
 /// the first one, or the end of a short branch that has lost a conflict.
 fn revision_covers(revisions: &[Arc<Version>], write: &Version) -> bool {
     let generation = write.revisions.generation();
-    let end = revisions.partition_point(|version| version.revisions.generation() >= generation);
-    let Some((first, others)) = revisions[..end].split_first() else {
+    let may_cover = |version: &Arc<Version>| version.revisions.generation() >= generation;
+    let Some((first, others)) = revisions
+        .split_first()
+        .filter(|(first, _)| may_cover(first))
+    else {
         return false;
     };
-    first.covers(write) || others.iter().rev().any(|version| version.covers(write))
+    first.covers(write) || {
+        let others = &others[..others.partition_point(may_cover)];
+        others.iter().rev().any(|version| version.covers(write))
+    }
 }
 
 /// Returns those of `versions` whose ids are not among `other_ids`, in their order. `ids` are the

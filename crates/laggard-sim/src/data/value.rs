@@ -4,6 +4,8 @@ use std::{cmp::Ordering, fmt, sync::Arc};
 
 use serde::{Deserialize, Serialize};
 
+use crate::base::SharedSet;
+
 /// A value as a client wrote or reads it. A delete writes a tombstone.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Value {
@@ -11,8 +13,8 @@ pub enum Value {
     Number(i64),
     /// A text.
     Text(Arc<str>),
-    /// A set: its elements, sorted, each once.
-    Set(Arc<[Self]>),
+    /// A set.
+    Set(SharedSet<Self>),
     /// A client's update of a counter or a set. This value only describes the update, and no read
     /// returns it.
     Update(Arc<CrdtUpdate>),
@@ -41,10 +43,7 @@ impl Value {
 
     /// Returns the set of `elements`, which may come in any order.
     pub fn set(elements: impl IntoIterator<Item = Self>) -> Self {
-        let mut elements: Vec<Self> = elements.into_iter().collect();
-        elements.sort_unstable();
-        elements.dedup();
-        Self::Set(elements.into())
+        Self::Set(elements.into_iter().collect())
     }
 
     /// Reads a person's input. It is a number only if that number prints as the same text, so `007`
@@ -74,12 +73,13 @@ impl Value {
     }
 
     /// Returns the elements of a set, nothing for a tombstone, else the value itself.
-    pub fn elements(&self) -> &[Self] {
-        match self {
-            Self::Set(elements) => elements,
-            Self::Tombstone => &[],
-            Self::Number(_) | Self::Text(_) | Self::Update(_) => std::slice::from_ref(self),
-        }
+    pub fn elements(&self) -> impl DoubleEndedIterator<Item = &Self> + Clone {
+        let (set, single) = match self {
+            Self::Set(elements) => (Some(elements), None),
+            Self::Tombstone => (None, None),
+            Self::Number(_) | Self::Text(_) | Self::Update(_) => (None, Some(self)),
+        };
+        set.into_iter().flat_map(SharedSet::iter).chain(single)
     }
 
     /// Returns the order of values with equal stamps: a tombstone beats every live value, then the

@@ -437,8 +437,19 @@ impl Network {
     /// Returns a time that few round trips exceed. It stands for TCP's estimate, after which a
     /// sender takes a packet for lost.
     pub fn slow_round_trip(&self, sender: NodeId, receiver: NodeId) -> SimDuration {
-        let one_way = |from, to| self.tail_latency(from, to).min(self.typical(from, to) * 4);
+        let one_way = |from, to| self.slow_delay(self.profile(from, to));
         one_way(sender, receiver) + one_way(receiver, sender)
+    }
+
+    /// Returns a time that no [slow round trip](Self::slow_round_trip) exceeds.
+    pub fn slow_round_trip_bound(&self) -> SimDuration {
+        let one_way = self.profiles.iter().map(|link| self.slow_delay(link));
+        one_way.max().unwrap_or_default() * 2
+    }
+
+    fn slow_delay(&self, link: &LinkProfile) -> SimDuration {
+        let scaled = |delay: SimDuration| delay.scaled(self.latency_percent);
+        scaled(link.delay.tail_latency()).min(scaled(link.delay.typical()) * 4)
     }
 
     /// Returns the longest [slow round trip](Self::slow_round_trip) from `node` to any of `peers`.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{CausalContext, KeyOperation, WritePrecondition},
+    base::SharedSet,
     data::{CausalOrder, CrdtUpdate, KeyState, Value, Version},
 };
 
@@ -97,17 +98,15 @@ fn apply_update(held: &KeyState, update: &CrdtUpdate) -> Value {
         0
     };
     let elements = if let Some(Value::Set(elements)) = before {
-        elements.to_vec()
+        elements.clone()
     } else {
-        Vec::new()
+        SharedSet::default()
     };
     match update {
         CrdtUpdate::Increment(amount) => Value::Number(number.saturating_add(i64::from(*amount))),
         CrdtUpdate::Decrement(amount) => Value::Number(number.saturating_sub(i64::from(*amount))),
-        CrdtUpdate::Add(element) => Value::set(elements.into_iter().chain([element.clone()])),
-        CrdtUpdate::Remove(element) => {
-            Value::set(elements.into_iter().filter(|known| known != element))
-        }
+        CrdtUpdate::Add(element) => Value::Set(elements.with(element)),
+        CrdtUpdate::Remove(element) => Value::Set(elements.without(element)),
     }
 }
 

@@ -5,6 +5,7 @@
 //! handlers           the implementation of `ReplicaProtocol`
 //! replica            the state of one member, and its changes of role
 //! member_context     the context that a member's handlers receive
+//! contacts           when a member has last heard from the others
 //! write              executing, forwarding or refusing requests; WAIT and write concerns
 //! commit_point       how much of the log a majority has; reads with read concern `majority`
 //! link, stream       the connection between a replica and its primary
@@ -28,6 +29,7 @@
 //! machine. Different sets share nothing, unless they are the regions of one table.
 
 mod commit_point;
+mod contacts;
 mod data;
 mod election;
 mod expiry;

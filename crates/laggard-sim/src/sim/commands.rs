@@ -88,7 +88,7 @@ impl Simulation {
                 self.submit(request, OperationSource::Command, seed_key);
             }
             Command::AddKey(name) => {
-                Arc::make_mut(&mut self.keys).push(Arc::clone(name));
+                Arc::make_mut(&mut self.keys).push(name);
                 self.names.add_key(name);
                 self.place_key(name);
             }

@@ -146,12 +146,16 @@ impl Simulation {
             let keeps_key = || !held.is_empty() || self.is_owner(from, key);
             held.digest() != self.held(to, key).digest() && self.stores(to, key) && keeps_key()
         };
-        self.node_ids().any(|from| {
-            self.node_ids().any(|to| {
-                self.differ(from, to)
-                    && self.can_reach(from, to)
-                    && self.key_ids().any(|key| differs(from, to, key))
-            })
+        let has_news = |from, to| {
+            self.differ(from, to)
+                && self.can_reach(from, to)
+                && self.key_ids().any(|key| differs(from, to, key))
+        };
+        // Of two replicas that differ, at least one differs from the first replica.
+        let mut others = self.node_ids().filter(|node| self.differ(NodeId(0), *node));
+        others.any(|one| {
+            self.node_ids()
+                .any(|other| has_news(one, other) || has_news(other, one))
         })
     }
 

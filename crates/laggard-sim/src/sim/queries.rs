@@ -72,6 +72,11 @@ impl Simulation {
         &self.keys
     }
 
+    /// Returns the key with this name.
+    pub fn key_named(&self, name: &str) -> Option<KeyId> {
+        self.keys.find(name)
+    }
+
     /// Returns the ids of all keys.
     pub fn key_ids(&self) -> impl Iterator<Item = KeyId> + use<> {
         (0..self.keys.len()).map(KeyId::at)

@@ -15,6 +15,7 @@ use super::{
     },
     convergence::forecast::ForecastCache,
     halt_reason::Halt,
+    key_names::KeyNames,
     members::transfer_state::Transfer,
     network::{
         broken_jobs::{BrokenJobs, JobEnds},
@@ -81,7 +82,7 @@ pub struct Simulation {
     pub(super) seed: Seed,
     pub(super) settings: ClusterSettings,
     pub(super) topology: Topology,
-    pub(super) keys: Arc<Vec<Arc<str>>>,
+    pub(super) keys: Arc<KeyNames>,
     pub(super) names: DisplayNames,
 
     // Time and events.
@@ -223,7 +224,7 @@ impl Simulation {
             settings: scenario.settings.clone(),
             clients: scenario.clients.iter().map(ClientState::new).collect(),
             client_specs: Arc::new(scenario.clients.clone()),
-            keys: Arc::new(scenario.keys.clone()),
+            keys: Arc::new(KeyNames::new(scenario.keys.clone())),
             names: DisplayNames::new(&scenario),
             etcd: LockStore::new(scenario.settings.sql()),
             program_failure: None,

@@ -263,7 +263,12 @@ impl Captions<'_> {
         let (last, element, later) = updates.next()?;
         let (previous, _, earlier) = updates.find(|(_, other, _)| *other == element)?;
         let was_unseen = earlier.reflected(later.coordinator)? > later.accepted.time;
-        let is_kept = held.versions().first()?.value.elements().contains(element);
+        let is_kept = held
+            .versions()
+            .first()?
+            .value
+            .elements()
+            .any(|held| held == element);
         let is_add_and_removal = last != previous;
         // A leader puts all updates into one order, so they are concurrent only without one.
         let are_concurrent = was_unseen && self.snapshot.view.settings.protocol.has_no_leader();

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{
-    KeyId, NodeId, NodeStatus, ReplicaView, SharedSort, SimDuration, WriteId,
+    KeyId, NodeId, NodeStatus, ReplicaView, SharedSet, SharedSort, SimDuration, WriteId,
     action::Membership,
     data::{ConflictResolution, CrdtState, CrdtUpdate, KeyState, Value, Version},
     protocol::ReplicaRole,
@@ -321,7 +321,7 @@ impl KeyView {
     }
 
     /// Lists the elements of a set, and marks the changes that some replica has yet to receive.
-    fn set_elements(&self, elements: &[Value], state: &CrdtState) -> Vec<SetElement> {
+    fn set_elements(&self, elements: &SharedSet<Value>, state: &CrdtState) -> Vec<SetElement> {
         let element = |value: &Value, change| SetElement {
             text: value.to_string(),
             change,

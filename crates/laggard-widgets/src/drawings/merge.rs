@@ -121,7 +121,7 @@ fn adds(states: [&CrdtState; 3], snapshot: &MaskedSnapshot) -> Vec<Column> {
 /// Says what a state of a set knows about one add.
 fn add_status(state: &CrdtState, add: &(Value, Dot)) -> &'static str {
     let (_, dot) = add;
-    if state.adds().contains(add) {
+    if state.adds().any(|own| own == add) {
         "has it"
     } else if state.covers(*dot) {
         "removed"

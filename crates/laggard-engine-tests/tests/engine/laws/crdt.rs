@@ -291,12 +291,8 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
             });
             for node in stored {
                 let held = simulation.held(node, KEY);
-                let actual: BTreeSet<Value> = held.versions()[0]
-                    .value
-                    .elements()
-                    .iter()
-                    .cloned()
-                    .collect();
+                let actual: BTreeSet<Value> =
+                    held.versions()[0].value.elements().cloned().collect();
                 let expected = expected_elements(held, &updates(&facts));
                 compared += 1;
                 if actual != expected {
@@ -326,7 +322,10 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
             let all_concurrent = removes().all(|(_, version)| !version.context.covers(added.dot));
             if all_concurrent {
                 prop_assert!(
-                    end.versions()[0].value.elements().contains(element),
+                    end.versions()[0]
+                        .value
+                        .elements()
+                        .any(|held| held == element),
                     "an unseen add stays"
                 );
                 if removes().any(|(_, version)| concurrent(version)) {

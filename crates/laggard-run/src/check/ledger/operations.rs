@@ -166,7 +166,7 @@ impl Ledger {
         position: RunPosition,
         simulation: &Simulation,
     ) {
-        let is_primary = |member: NodeId| simulation.primaries().any(|primary| primary == member);
+        let is_primary = |member| simulation.is_primary(member);
         let is_split = is_primary(node)
             && members
                 .iter()

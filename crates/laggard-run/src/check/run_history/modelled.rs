@@ -330,12 +330,7 @@ fn first_values(
             continue;
         }
         if model == ObjectModel::Set {
-            first.extend(
-                value
-                    .elements()
-                    .iter()
-                    .map(|element| (*key, "add", term(element))),
-            );
+            first.extend(value.elements().map(|element| (*key, "add", term(element))));
         } else {
             first.push((*key, "write", term(value)));
         }

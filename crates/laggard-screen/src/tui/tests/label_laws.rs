@@ -92,7 +92,7 @@ impl Moment {
             for version in state.versions() {
                 // A card that is too low for the elements of a set has their beginning.
                 let value = match &version.value {
-                    Value::Set(elements) => elements.first().map_or_default(value_word),
+                    Value::Set(elements) => elements.iter().next().map_or_default(value_word),
                     value => value_word(value),
                 };
                 let mut beginnings = value

@@ -19,7 +19,7 @@
 //!
 //! Updates of counters and sets never wait, because one state contains many writes.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::{borrow::Cow, collections::BTreeSet, sync::Arc};
 
 use super::{
     EventKind, LeaderlessReplica, Placement, ReplicaContext, Store,
@@ -111,14 +111,14 @@ impl DependencyCheck<'_> {
     }
 
     /// Returns the part of `held` that the replica may show at once.
-    pub(super) fn deliverable(self, held: &KeyState) -> KeyState {
+    pub(super) fn deliverable(self, held: &KeyState) -> Cow<'_, KeyState> {
         match held {
-            _ if !held.has_dependencies() => held.clone(),
-            KeyState::Siblings(_) => {
-                held.filtered(|version| self.may_show(&KeyState::One(Arc::clone(version))))
-            }
-            _ if self.may_show(held) => held.clone(),
-            _ => KeyState::Empty,
+            _ if !held.has_dependencies() => Cow::Borrowed(held),
+            KeyState::Siblings(_) => Cow::Owned(
+                held.filtered(|version| self.may_show(&KeyState::One(Arc::clone(version)))),
+            ),
+            _ if self.may_show(held) => Cow::Borrowed(held),
+            _ => Cow::Owned(KeyState::Empty),
         }
     }
 

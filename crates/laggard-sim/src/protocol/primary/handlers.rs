@@ -144,7 +144,7 @@ impl ReplicaProtocol for ReplicaSetMember {
 
     fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
         visitor.counter(&mut self.cron_count);
-        visitor.instants(&mut self.last_heard);
+        self.contacts.visit_progress(visitor);
         visitor.instants(&mut self.last_connected);
         visitor.instant(&mut self.election.last_heard);
         for follower in &mut self.followers {

@@ -39,6 +39,17 @@ impl Follower {
     }
 }
 
+/// Returns the index of the item about `node`. That is quick if the items are sorted by node, as
+/// they are unless a region lists its members in another order, or a member has returned.
+pub(super) fn index_of<T>(
+    node: NodeId,
+    items: &[T],
+    node_of: impl Fn(&T) -> NodeId,
+) -> Option<usize> {
+    let index = items.binary_search_by_key(&node, &node_of).ok();
+    index.or_else(|| items.iter().position(|item| node_of(item) == node))
+}
+
 /// The state of a replica's connection to its primary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ConnectionState {

@@ -83,11 +83,7 @@ impl ReplicaSetMember {
             Some(set) => set.members.as_slice().into(),
             None => Arc::new([me]),
         };
-        let last_heard = group.iter().map(|node| {
-            let index = self.group.iter().position(|known| known == node);
-            index.map_or(change.now, |index| self.last_heard[index])
-        });
-        self.last_heard = last_heard.collect();
+        self.contacts.change_group(&self.group, &group, change.now);
         self.group = group;
 
         if change.removed == Some(me) {

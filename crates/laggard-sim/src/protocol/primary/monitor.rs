@@ -29,6 +29,7 @@ use crate::{
 use super::{
     ElectionKind, LastEntry, MemberReport, MemberRole, MemberTimer, ReplicaSetMessage as Message,
     ReplicationEvent,
+    link::index_of,
     member_context::MemberContext,
     timing::{ROLE_CHECK_GRACE, ROLE_CHECK_PERIOD, ROUND_TRIPS_PER_ELECTION},
 };
@@ -247,9 +248,8 @@ impl Monitor {
     }
 
     fn primary_member(&self) -> Option<&MonitoredMember> {
-        self.members
-            .iter()
-            .find(|member| member.node == self.primary)
+        let index = index_of(self.primary, &self.members, |member| member.node)?;
+        Some(&self.members[index])
     }
 
     fn opinion_of_primary(&self) -> Liveness {
@@ -267,7 +267,7 @@ impl Monitor {
     /// Handles a member's answer to a probe. Adopts the primary that the member reports if that
     /// primary has a later term.
     fn on_report(&mut self, from: NodeId, report: MemberReport, ctx: &mut MemberContext) {
-        let Some(index) = self.members.iter().position(|member| member.node == from) else {
+        let Some(index) = index_of(from, &self.members, |member| member.node) else {
             return;
         };
         // A monitor that was cut off from the primary too does not know what the member has missed.

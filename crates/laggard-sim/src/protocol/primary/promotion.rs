@@ -86,7 +86,7 @@ impl ReplicaSetMember {
         let Some(to) = self.handover.as_ref().map(|handover| handover.to) else {
             return;
         };
-        let successor = self.followers.iter().find(|follower| follower.node == to);
+        let successor = self.follower(to);
         if let Some(successor) = successor {
             if successor.acked < self.log.end() {
                 return;

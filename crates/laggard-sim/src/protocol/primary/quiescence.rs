@@ -194,10 +194,7 @@ impl Simulation {
 
     /// Returns the record that `primary` keeps of its follower `node`.
     fn follower(&self, primary: NodeId, node: NodeId) -> Option<&Follower> {
-        self.member(primary)?
-            .followers
-            .iter()
-            .find(|follower| follower.node == node)
+        self.member(primary)?.follower(node)
     }
 
     /// Returns the number of bytes by which the log of `node` is behind that of `primary`, or

@@ -13,7 +13,8 @@ use super::{
     ConnectionId, DataSetInfo, ElectionKind, EpochHistory, LastEntry, LeaderEpoch, MemberReport,
     MemberRole, MemberTimer, PromotionCause, ReplicaSetMessage as Message, ReplicationEvent,
     ReplicationId, ReplicationIdPair,
-    link::{ConnectionState, Follower, PeerLink},
+    contacts::Contacts,
+    link::{ConnectionState, Follower, PeerLink, index_of},
     log::ReplicationLog,
     member_context::MemberContext,
     message::PrimaryProgress,
@@ -80,8 +81,7 @@ pub(crate) struct ReplicaSetMember {
     pub(super) awaits_successor: bool,
     /// The replicas that lagged when this primary was told to stop. Only Redis waits for them.
     pub(super) awaited_at_exit: Option<Vec<NodeId>>,
-    /// When the last message came from each member, in the order of `group`.
-    pub(super) last_heard: Vec<SimTime>,
+    pub(super) contacts: Contacts,
     pub(super) mongo: MongoState,
 }
 
@@ -219,7 +219,7 @@ impl ReplicaSetMember {
             handover: None,
             awaits_successor: false,
             awaited_at_exit: None,
-            last_heard: vec![SimTime::ZERO; members.len()],
+            contacts: Contacts::default(),
             mongo: MongoState::new(),
             group: members,
         }
@@ -230,7 +230,7 @@ impl ReplicaSetMember {
         if matches!(ctx.policy.durability, Durability::Snapshot { .. }) && self.disk.is_none() {
             self.disk = Some(self.snapshot(ctx));
         }
-        self.last_heard.fill(ctx.now());
+        self.contacts = Contacts::all_at(ctx.now());
 
         let phase = |kind: u64, period: SimDuration| {
             let mut draws = ctx.draws(RandomPurpose::CronPhase, (self.starts << 8) | kind);
@@ -462,17 +462,21 @@ impl ReplicaSetMember {
     }
 
     pub(super) fn note_contact(&mut self, node: NodeId, ctx: &MemberContext) {
-        if let Some(index) = self.group.iter().position(|member| *member == node) {
-            self.last_heard[index] = ctx.now();
-        }
+        self.contacts.note(node, &self.group, ctx.now());
     }
 
     /// Returns the time since the last message from `node`.
     pub(super) fn silence_of(&self, node: NodeId, ctx: &MemberContext) -> SimDuration {
-        let index = self.group.iter().position(|member| *member == node);
-        index.map_or(SimDuration::ZERO, |index| {
-            ctx.now().since(self.last_heard[index])
-        })
+        self.contacts.silence_of(node, &self.group, ctx.now())
+    }
+
+    /// Returns this member's record of the follower `node`.
+    pub(super) fn follower(&self, node: NodeId) -> Option<&Follower> {
+        Some(&self.followers[self.follower_index(node)?])
+    }
+
+    pub(super) fn follower_index(&self, node: NodeId) -> Option<usize> {
+        index_of(node, &self.followers, |follower| follower.node)
     }
 
     /// Makes this member the primary of `term`, writing under a new actor.
@@ -504,7 +508,7 @@ impl ReplicaSetMember {
         }
         self.term = term;
         self.disconnect();
-        self.last_heard.fill(ctx.now());
+        self.contacts = Contacts::all_at(ctx.now());
         ctx.emit(ReplicationEvent::BecamePrimary {
             term,
             replid: self.identity.replid,

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{FailoverMode, ProtocolPolicy as _, majority},
-    base::{NodeId, SharedSort, SimDuration, SimTime},
+    base::{NodeId, SharedSort, SimDuration},
     data::Version,
 };
 
@@ -102,11 +102,10 @@ impl ReplicaSetMember {
         let Some(timeout) = ctx.election_timeout() else {
             return false;
         };
-        let now = ctx.now();
-        let is_in_contact = |(node, last_heard): &(&NodeId, &SimTime)| {
-            **node == ctx.me || (ctx.policy.has_vote(**node) && now.since(**last_heard) < timeout)
+        let is_in_contact = |node: &NodeId| {
+            *node == ctx.me || (ctx.policy.has_vote(*node) && self.silence_of(*node, ctx) < timeout)
         };
-        let members = self.group.iter().zip(&self.last_heard);
+        let members = self.group.iter().copied();
         members.filter(is_in_contact).count() < majority(ctx.policy.voters(&self.group))
     }
 
@@ -116,8 +115,7 @@ impl ReplicaSetMember {
         self.drop_crashed(ctx);
         let pings_all = ctx.policy.announces_primary();
         for to in self.others(ctx.me) {
-            let follower = self.followers.iter().find(|follower| follower.node == to);
-            let connection = follower.and_then(|follower| follower.connection);
+            let connection = self.follower(to).and_then(|follower| follower.connection);
             if (connection.is_some() || pings_all) && ctx.is_believed_up(to) {
                 let ping = Message::Ping {
                     connection,
@@ -456,20 +454,21 @@ impl ReplicaSetMember {
         offset: u64,
         ctx: &mut MemberContext,
     ) {
+        let mut index = self
+            .follower_index(link.node)
+            .filter(|index| self.followers[*index].link() == Some(link));
         // A replica may have taken the answer of an earlier process to the same request. Its offset
         // then refers to another log, and it must connect again.
-        self.followers
-            .retain(|follower| follower.link() != Some(link) || follower.replid == replid);
-        let Some(follower) = self
-            .followers
-            .iter_mut()
-            .find(|follower| follower.link() == Some(link))
-        else {
+        if let Some(index) = index.take_if(|index| self.followers[*index].replid != replid) {
+            self.followers.remove(index);
+        }
+        let Some(index) = index else {
             let message = Message::Reset {
                 connection: Some(link.connection),
             };
             return ctx.send(link.node, message);
         };
+        let follower = &mut self.followers[index];
         follower.acked = follower.acked.max(offset);
         follower.last_heard = ctx.now();
         follower.has_acked = true;

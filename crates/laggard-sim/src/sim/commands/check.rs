@@ -84,7 +84,7 @@ impl<'a> CommandChecker<'a> {
             Command::Submit(request) => self.check_request(request),
             Command::AddKey(name) => {
                 ensure(
-                    !self.simulation.keys.contains(name),
+                    self.simulation.key_named(name).is_none(),
                     CommandError::KeyExists,
                 )?;
                 ensure(

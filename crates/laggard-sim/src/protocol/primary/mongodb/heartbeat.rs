@@ -24,7 +24,7 @@ impl ReplicaSetMember {
     }
 
     pub(in crate::protocol::primary) fn send_heartbeat(&self, to: NodeId, ctx: &mut MemberContext) {
-        let follower = self.followers.iter().find(|follower| follower.node == to);
+        let follower = self.follower(to);
         let heartbeat = Heartbeat {
             term: self.term,
             last: self.last_entry(),

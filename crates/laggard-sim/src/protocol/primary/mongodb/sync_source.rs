@@ -211,15 +211,11 @@ impl ReplicaSetMember {
         }
 
         self.note_contact(ack.member, ctx);
-        let is_known = self.followers.iter().any(|known| known.node == ack.member);
-        if !is_known {
+        if self.follower(ack.member).is_none() {
             self.add_follower(ack.member, None, ack.offset, ctx);
         }
-        let follower = self
-            .followers
-            .iter_mut()
-            .find(|known| known.node == ack.member);
-        if let Some(follower) = follower {
+        if let Some(index) = self.follower_index(ack.member) {
+            let follower = &mut self.followers[index];
             follower.acked = follower.acked.max(ack.offset);
             follower.last_heard = ctx.now();
             follower.has_acked = true;
