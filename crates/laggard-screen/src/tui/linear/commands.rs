@@ -152,18 +152,21 @@ impl<'a> ReplCommand<'a> {
         };
         let words = || split_words(rest, NodeId(0), snapshot);
         let is_assignment = |words: &[Word]| matches!(words, [key, sign, ..] if key.key().is_some() && sign.text == "=");
+        let is_first = |row: SettingRow| {
+            let after = line.strip_prefix(row.name());
+            after.is_some_and(|after| after.starts_with(' '))
+        };
         let is_replica = find_replica(snapshot, rest).is_some();
         let named = |action| Self::Phrase(format!("{} {rest}", keys::name_of(action)));
         match action {
             _ if rest.is_empty() => Self::Act(action, rest),
-            _ if rest.starts_with("= ")
-                || SettingRow::every().any(|row| line.starts_with(&format!("{} ", row.name()))) =>
-            {
+            _ if rest.starts_with("= ") || SettingRow::every().any(is_first) => {
                 Self::Phrase(line.into())
             }
             // The words of a write are its value, unless they say where it goes.
             Write | WriteTyped => {
-                let is_phrase = names_place(&words()) || is_assignment(&words());
+                let words = words();
+                let is_phrase = names_place(&words) || is_assignment(&words);
                 let is_literal = line.starts_with(keys::name_of(WriteTyped)) || !is_phrase;
                 if is_literal {
                     Self::Act(WriteTyped, rest)
