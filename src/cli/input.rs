@@ -20,7 +20,7 @@ use laggard_screen::{
     presets::{LESSON_PREFIX, builtin_text, lesson_names},
     tui::{preset_index::PRESETS, word_search::ranked_matches},
 };
-use laggard_session::{JOURNAL_EXTENSION, JournalReadError, SavedRun};
+use laggard_session::{JOURNAL_EXTENSION, JournalReadError, KEEPS_JOURNALS, SavedRun};
 use laggard_sim::{
     Seed, SimTime,
     scenario::{SavedStamp, Scenario},
@@ -91,7 +91,7 @@ pub(super) fn print_warnings(warnings: &[String]) {
 
 /// Works like [`load`], for a caller that shows the warnings itself.
 pub(super) fn load_quietly(argument: &str) -> CliResult<Arc<Scenario>> {
-    let scenario = if is_journal(argument) {
+    let scenario = if KEEPS_JOURNALS && is_journal(argument) {
         load_journal(argument).map_err(|source| ArgumentError::UnreadableJournal {
             path: argument.to_owned(),
             source,

@@ -18,3 +18,7 @@ pub(crate) mod file;
 pub(crate) mod json_patch;
 pub(crate) mod record;
 pub(crate) mod saved_run;
+
+/// False in the web page, which has no folder for journals. Code that writes or resumes one asks
+/// this first, so that it is left out of the page's download.
+pub const KEEPS_JOURNALS: bool = cfg!(not(target_family = "wasm"));

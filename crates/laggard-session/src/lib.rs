@@ -74,6 +74,7 @@ pub use class::{
     server_info::{AccessCodes, ClockMode, ServerInfo},
 };
 pub use journal::{
+    KEEPS_JOURNALS,
     file::{EndedSession, JOURNAL_EXTENSION, JournalFile, JournalFolder},
     record::{JournalReadError, StatePart, encode_journal},
     saved_run::SavedRun,

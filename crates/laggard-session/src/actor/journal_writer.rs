@@ -15,6 +15,7 @@ use serde_json::Value as Json;
 use crate::{
     class::participants::{ClassState, Classroom},
     journal::{
+        KEEPS_JOURNALS,
         file::{JournalFile, JournalFolder, KEPT_RUNS},
         json_patch,
         record::{JournalRecord, RunEnd, StatePart},
@@ -100,6 +101,9 @@ impl JournalWriter {
 
     /// Reserves disk space for the records of one more request.
     pub(crate) fn reserve(&mut self, live: &mut LiveSession) -> io::Result<()> {
+        if !KEEPS_JOURNALS {
+            return Ok(());
+        }
         self.follow_run(live);
         self.begin(live);
         self.record(live);
@@ -112,6 +116,9 @@ impl JournalWriter {
     /// Appends everything that has changed, and then removes a superseded journal. A run gets a
     /// journal only once it has something to resume.
     pub(crate) fn append(&mut self, live: &mut LiveSession) {
+        if !KEEPS_JOURNALS {
+            return;
+        }
         self.follow_run(live);
         let has_script = || !live.script_progress().performed.is_empty();
         let has_class = || self.class.state().present().next().is_some();

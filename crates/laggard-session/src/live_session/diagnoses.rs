@@ -187,8 +187,7 @@ impl ActiveDiagnoses {
     pub(super) fn advance(&mut self, timeline: &Timeline, clock: ClockState) {
         self.advance_subject(timeline, clock);
         // The search for a plan would call a user's program thousands of times.
-        let runs_program = timeline.simulation().settings().program().is_some();
-        if runs_program || timeline.is_in_past() || timeline.simulation().converged() {
+        if runs_program(timeline) || timeline.is_in_past() || timeline.simulation().converged() {
             self.convergence = None;
             return;
         }
@@ -213,7 +212,8 @@ impl ActiveDiagnoses {
     /// Works for one slice on the user's question, but only while the clock is stopped.
     pub(super) fn advance_subject(&mut self, timeline: &Timeline, clock: ClockState) {
         self.update_call_search(timeline, clock);
-        if let Some(active) = &mut self.calls
+        if runs_program(timeline)
+            && let Some(active) = &mut self.calls
             && active.search.calls().is_none()
         {
             active.search.advance(CALL_SLICE);
@@ -242,10 +242,10 @@ impl ActiveDiagnoses {
 
     /// Starts or ends the search for calls, so that it fits the user's question.
     fn update_call_search(&mut self, timeline: &Timeline, clock: ClockState) {
-        let runs_program = timeline.simulation().settings().program().is_some();
         let question = match self.asked_failure() {
+            _ if !runs_program(timeline) => None,
             Some(failure) => failure.call_question(timeline),
-            None if runs_program && clock == ClockState::Stopped => self
+            None if clock == ClockState::Stopped => self
                 .subject(timeline)
                 .and_then(|subject| CallQuestion::about(timeline, &subject)),
             None => None,
@@ -377,7 +377,9 @@ impl ActiveDiagnoses {
     }
 
     fn explanation_without_calls(&mut self, timeline: &Timeline, clock: ClockState) -> Explanation {
-        if let Some(failure) = self.asked_failure() {
+        if runs_program(timeline)
+            && let Some(failure) = self.asked_failure()
+        {
             return failure.explanation(timeline);
         }
         let Some(Question { subject, read }) = self.question(timeline) else {
@@ -400,4 +402,8 @@ impl ActiveDiagnoses {
         }
         explanation
     }
+}
+
+fn runs_program(timeline: &Timeline) -> bool {
+    timeline.simulation().settings().program().is_some()
 }

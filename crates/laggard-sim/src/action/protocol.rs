@@ -197,10 +197,13 @@ impl ClusterSettings {
         }
     }
 
-    /// Returns the user's program, or `None` under a built-in protocol.
+    /// Returns the user's program, or `None` under a built-in protocol. WebAssembly cannot start a
+    /// program, so the code that depends on this is left out of the web page.
     #[inline]
     pub fn program(&self) -> Option<&ProgramPolicy> {
-        if let Protocol::Program(policy) = &self.protocol {
+        if cfg!(not(target_family = "wasm"))
+            && let Protocol::Program(policy) = &self.protocol
+        {
             Some(policy)
         } else {
             None

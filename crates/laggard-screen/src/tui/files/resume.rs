@@ -5,7 +5,8 @@ mod screen_state;
 use std::{collections::VecDeque, sync::Arc};
 
 use laggard_session::{
-    ActorHandle, EndedSession, JournalFolder, SavedRun, StatePart, class::participants::ClassState,
+    ActorHandle, EndedSession, JournalFolder, KEEPS_JOURNALS, SavedRun, StatePart,
+    class::participants::ClassState,
 };
 use laggard_view::{Snapshot, sentences::Refusal};
 
@@ -40,6 +41,9 @@ impl SessionResumer {
     /// Offers the last session on the status line, if there is one. The menu of the course offers
     /// an interrupted class too.
     pub(crate) fn new(folder: Option<&JournalFolder>, ui: &mut Ui) -> Self {
+        if !KEEPS_JOURNALS {
+            return Self::default();
+        }
         let last_session = folder.and_then(|folder| folder.last_session(None));
         if let Some(session @ EndedSession { title, .. }) = &last_session
             && !ui.exercise.is_active()
@@ -73,6 +77,9 @@ impl SessionResumer {
     /// Asks the network actor to replay the latest saved run that has not been tried yet. Each call
     /// thus goes one run further back.
     pub(crate) fn resume(&mut self, actor: &ActorHandle) -> Result<(), Refusal> {
+        if !KEEPS_JOURNALS {
+            return Err(Refusal::NothingToResume);
+        }
         // A journal may have been deleted since it was listed, to make room for newer runs.
         self.runs.retain(|saved| saved.path.exists());
         if self.runs.is_empty()
@@ -103,6 +110,9 @@ impl SessionResumer {
     /// Does nothing while a session is being replayed, because the network actor is still restoring
     /// the class.
     pub(crate) fn on_snapshot(&mut self, ui: &mut Ui, snapshot: &Snapshot, actor: &ActorHandle) {
+        if !KEEPS_JOURNALS {
+            return ui.on_snapshot(snapshot);
+        }
         if self.resuming.is_some() && snapshot.session.replay_status.is_some() {
             return;
         }
