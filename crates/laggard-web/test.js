@@ -14,11 +14,11 @@ import { basename, delimiter, join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { WASI } from "node:wasi";
-import { brotliCompressSync } from "node:zlib";
+import { brotliCompressSync, constants } from "node:zlib";
 import { chromium } from "playwright-core";
 
 // This limit only catches accidents. No code should be shaped for it.
-const MAX_BYTES_UNTIL_FIRST_FRAME = 3_300_000;
+const MAX_BYTES_UNTIL_FIRST_FRAME = 2_800_000;
 // Only a test that fails waits this long.
 const PATIENCE_MS = 30_000;
 const FIRST_FRAME = /version 1/;
@@ -33,7 +33,9 @@ const wasmName = readdirSync(folder).find((name) => name.endsWith(".wasm"));
 const oneFile = pathToFileURL(join(folder, "laggard.html")).href;
 const native = (...args) => execFileSync(process.env.LAGGARD ?? join(root, "target/debug/laggard"), args, { maxBuffer: 1 << 28 });
 
-const packed = new Map(["index.html", wasmName].map((name) => [name, brotliCompressSync(readFileSync(join(folder, name)))]));
+// The window of 16 MiB is the largest that browsers accept, and what `brotli --lgwin=24` uses.
+const compress = (bytes) => brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_LGWIN]: 24 } });
+const packed = new Map(["index.html", wasmName].map((name) => [name, compress(readFileSync(join(folder, name)))]));
 const server = createServer((request, response) => {
   const name = basename(request.url) || "index.html";
   const type = name.endsWith(".html") ? "text/html" : "application/wasm";
@@ -135,7 +137,7 @@ test("every preset gives the same bytes natively and under Node", async () => {
   for (const command of commands) assert.ok(native(...command).equals(await underNode(...command)), command.join(" "));
 });
 
-test("the first frame needs at most 3.3 MB", async (t) => {
+test("the first frame needs at most 2.8 MB", async (t) => {
   const megabits30 = { offline: false, latency: 20, downloadThroughput: 30e6 / 8, uploadThroughput: 10e6 / 8 };
   const { page, shows, requests } = await open(t, site, LAPTOP, (devtools) => devtools.send("Network.emulateNetworkConditions", megabits30));
   await shows(FIRST_FRAME);
@@ -173,6 +175,19 @@ for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
     assert.match(native("run", link).toString(), /1 read \(1 stale\)/);
   });
 }
+
+test("the search for what could go wrong finds a bad run, and Enter shows it", async (t) => {
+  const { shows, press, command } = await open(t, site);
+  await shows(FIRST_FRAME);
+  for (const key of ["w", "g"]) await press(key);
+  await shows(/have converged/);
+  for (const key of ["2", "r"]) await press(key);
+  await shows(/read +green/);
+  await command("can a read be stale");
+  await shows(/stale read +can happen/);
+  await press("Enter");
+  await shows(/u your run/);
+});
 
 test("on a phone, the bar of keys and taps on cards and answers do it all", async (t) => {
   const { page, shows, placeOf, picture } = await open(t, site, PHONE);

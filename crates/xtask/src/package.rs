@@ -194,17 +194,39 @@ fn build_web(packages: &Path, profile: &str) -> Result<PathBuf> {
         .args(["build", "--locked", "--package", "laggard-web"])
         .args(["--target", WEB_TARGET, "--profile", profile]))?;
 
-    let module = build_folder(WEB_TARGET, profile)?.join("laggard_web.wasm");
+    let mut module = build_folder(WEB_TARGET, profile)?.join("laggard_web.wasm");
     let folder = packages.join("web");
 
     run(tool("npm")
         .args(["ci", "--silent", "--no-audit", "--no-fund"])
         .args(["--ignore-scripts", "--prefix", "crates/laggard-web"]))?;
+    if profile != "dev" {
+        module = shrink_module(&module)?;
+    }
     run(tool("node")
         .arg("crates/laggard-web/build.js")
         .args([&module, &folder]))?;
     licences::write_into(&folder, &["laggard-web"], WEB_TARGET)?;
     Ok(folder.join("laggard.html"))
+}
+
+/// Writes a copy of a WebAssembly module that compresses better, and returns its path.
+///
+/// Sorting by name puts the copies of a generic function side by side. The usual `-Oz` is left out,
+/// because it takes minutes and hardly changes the compressed size.
+fn shrink_module(module: &Path) -> Result<PathBuf> {
+    let smaller = module.with_extension("small.wasm");
+    run(tool("node")
+        .arg("crates/laggard-web/node_modules/binaryen/bin/wasm-opt")
+        .arg(module)
+        .args(["--optimize-level=2", "--shrink-level=2", "--reorder-locals"])
+        .args([
+            "--duplicate-function-elimination",
+            "--reorder-functions-by-name",
+        ])
+        .args(["--strip-debug", "--output"])
+        .arg(&smaller))?;
+    Ok(smaller)
 }
 
 /// Returns the package with this `extension`, whose name another tool has chosen.
