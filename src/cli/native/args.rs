@@ -52,8 +52,8 @@ In EDN, a key with plain values becomes a register. Values are pairs
 [key value], unless --key selects one key. Counters, and reads that returned
 siblings, are rejected, because no model can express them.
 
-Exit status: 0 success, 2 invalid input. Use `laggard check` to test the
-preset's expectations.";
+Exit status: 0 success, 2 invalid input, 3 the run was cut off. Use
+`laggard check` to test the preset's expectations.";
 
 /// A laboratory for eventual consistency: watch replicas disagree and converge.
 #[derive(Debug, Parser)]
@@ -129,8 +129,8 @@ pub(super) enum CliCommand {
 
     /// Take the course, from one write to real systems
     ///
-    /// The course is divided into parts of at most 45 minutes. Press n for the next lesson and N
-    /// for the previous one.
+    /// The course is divided into parts of at most 45 minutes. Press n for the next sentence
+    /// and N for the previous one. After the last sentence, n opens the next lesson.
     #[command(display_order = CommandGroup::Teach.order())]
     Lesson(LessonArgs),
 

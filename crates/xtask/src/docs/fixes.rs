@@ -107,7 +107,7 @@ fn systems(entry: &FixEntry) -> String {
 
 /// Returns a table with the words of a real system, and how far they were checked.
 fn wordings(platform: FixPlatform) -> String {
-    let mut table = Table::new(&["fix", "words", "evidence"]);
+    let mut table = Table::new(&["fix", "setting or command", "evidence"]);
     for entry in &FIX_TABLE.fixes {
         let Some(wording) = entry.systems.get(&platform) else {
             continue;
@@ -117,10 +117,10 @@ fn wordings(platform: FixPlatform) -> String {
             continue;
         }
         let evidence = match wording.evidence {
-            Evidence::Played => "**played**",
-            Evidence::PlayedByHand => "**played outside CI**",
+            Evidence::Played => "**tested on a live cluster**",
+            Evidence::PlayedByHand => "**tested outside CI**",
             Evidence::Measured => "**measured**",
-            Evidence::Accepted => "accepted",
+            Evidence::Accepted => "syntax checked",
             Evidence::Documented if wording.source == "common practice" => "common practice",
             Evidence::Documented => "documentation",
         };

@@ -31,9 +31,10 @@ Exit status: 0 found, 1 not found (which proves nothing), 2 invalid input, 3 the
 #[derive(Debug, clap::Args)]
 #[command(after_help = help())]
 pub(crate) struct FindArgs {
-    /// What to search for. This is either an anomaly (stale read, lost write, split brain,
-    /// unavailable, not linearizable, read your writes, monotonic reads, monotonic writes, writes
-    /// follow reads) or a condition like those under `expect` in a preset
+    /// What to search for. This is either an anomaly (stale read, lost write, lost update, split
+    /// brain, failed request, not linearizable, not sequential, not causal, not pram, read your
+    /// writes, monotonic reads, monotonic writes, writes follow reads) or a condition like those
+    /// under `expect` in a preset
     pub(crate) goal: String,
     /// A built-in name, a YAML file, or - for standard input
     pub(crate) preset: String,
