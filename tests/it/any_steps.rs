@@ -10,6 +10,7 @@ use laggard_testkit::{
 use crate::binary::{RunToEnd as _, laggard};
 
 #[test]
+#[ignore = "needs time"]
 fn run_check_and_why_end_with_a_verdict_on_any_valid_preset() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("random.yaml");

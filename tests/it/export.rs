@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use laggard_testkit::sample;
 use regex_lite::Regex;
 
 use crate::binary::{Refusal, RunToEnd as _, laggard};
@@ -80,7 +81,7 @@ fn each_option_changes_the_output_or_is_refused() {
     for output in outputs {
         let given: Vec<&str> = output.split(' ').collect();
         let plain = export(&given).expect(output);
-        for option in OPTIONS {
+        for option in sample(OPTIONS, 1) {
             if given.iter().any(|other| name(other) == name(option)) {
                 continue;
             }

@@ -36,6 +36,7 @@ fn a_handout_has_no_sign_for_scrolling() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn a_part_on_paper_has_each_of_its_lessons_and_the_final_answers_close_the_course() {
     let part = Part::all().pop().expect("a part");
     let sheet = printed(&format!("handout {}", part.name()));
@@ -46,6 +47,7 @@ fn a_part_on_paper_has_each_of_its_lessons_and_the_final_answers_close_the_cours
 }
 
 #[test]
+#[ignore = "needs time"]
 fn a_part_in_html_has_a_picture_for_each_question_and_then_the_terms() {
     let sheet = printed("handout part1 --format html");
     let answers = printed("handout part1 --format html --answers");

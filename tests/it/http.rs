@@ -393,6 +393,7 @@ fn a_condition_is_checked_where_a_judge_exists_and_refused_elsewhere() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn a_history_that_shiviz_cannot_draw_is_refused_and_other_formats_remain() {
     let server = Server::start("user-profile");
     let status = |format: &str| server.ask(&format!("GET /history?format={format}"), "").0;

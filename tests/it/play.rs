@@ -61,6 +61,7 @@ fn has_tone(session: &GameSession, tone: TextTone) -> bool {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn the_search_confirms_every_level() {
     for NamedLevel { name, scenario } in shipped() {
         let report = laggard_explain::run(&scenario, scenario.seed, |_, _| ());

@@ -10,10 +10,13 @@ use std::{
     process::{Command, ExitCode},
 };
 
+use laggard_testkit::is_quick_run;
 use laggard_transcript::{Shell, first_difference, refresh};
 use libtest_mimic::{Arguments, Failed, Trial};
 
 const FOLDER: &str = "tests/transcripts";
+/// Marks a section that plain `cargo test` leaves to the gate.
+const SLOW: &str = "<!-- slow -->";
 
 fn main() -> ExitCode {
     let has_bash = cfg!(unix) && Command::new("bash").arg("--version").output().is_ok();
@@ -23,10 +26,13 @@ fn main() -> ExitCode {
             "skipped the transcripts, because they need Bash on Unix"
         );
     }
-    let trials = transcript_names()
-        .into_iter()
-        .map(|name| Trial::test(name.clone(), move || check(&name)).with_ignored_flag(!has_bash));
-    libtest_mimic::run(&Arguments::from_args(), trials.collect()).exit_code()
+    let arguments = Arguments::from_args();
+    let is_quick =
+        is_quick_run() && arguments.filter.is_none() && env::var_os("UPDATE_DOCS").is_none();
+    let trials = transcript_names().into_iter().map(|name| {
+        Trial::test(name.clone(), move || check(&name, is_quick)).with_ignored_flag(!has_bash)
+    });
+    libtest_mimic::run(&arguments, trials.collect()).exit_code()
 }
 
 fn repository() -> &'static Path {
@@ -45,10 +51,25 @@ fn transcript_names() -> Vec<String> {
     names
 }
 
+/// Empties the sections that are marked as [`SLOW`]. The other lines keep their numbers.
+fn without_slow_sections(transcript: &str) -> String {
+    let sections = transcript.split("\n## ").map(|section| {
+        if section.contains(SLOW) {
+            section.replace(|it| it != '\n', "")
+        } else {
+            section.to_owned()
+        }
+    });
+    sections.collect::<Vec<_>>().join("\n## ")
+}
+
 /// Fails if a command no longer prints what is stored. With `UPDATE_DOCS` set, stores it instead.
-fn check(name: &str) -> Result<(), Failed> {
+fn check(name: &str, is_quick: bool) -> Result<(), Failed> {
     let path = format!("{FOLDER}/{name}.md");
-    let stored = fs::read_to_string(repository().join(&path))?;
+    let mut stored = fs::read_to_string(repository().join(&path))?;
+    if is_quick {
+        stored = without_slow_sections(&stored);
+    }
     // In its own folder, the program would find a web page that has been built beside it.
     let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR"))?;
     let program = folder.path().join("laggard");

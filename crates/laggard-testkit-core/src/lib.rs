@@ -12,5 +12,5 @@ mod sample;
 pub use missing::missing;
 pub use presets::{lesson_names, preset_names, preset_text, repository};
 pub use random::{TestRng, expect_at_least, proptest_config, rng, seeds};
-pub use runs::{runs, sampled};
+pub use runs::{is_quick_run, runs, sampled};
 pub use sample::sample;

@@ -51,3 +51,12 @@ pub fn runs(more: u32, all: u32) -> u32 {
 pub fn sampled(all: u32) -> u32 {
     runs(all.div_ceil(6), all)
 }
+
+/// Returns true in plain `cargo test`, which may leave slow examples to `.ci/run`.
+///
+/// # Panics
+///
+/// Panics if `RUNS` has an invalid value.
+pub fn is_quick_run() -> bool {
+    Runs::chosen() == Runs::Few
+}

@@ -55,8 +55,8 @@ mod workload;
 pub use cluster::{Cluster, Name, Request, Run, values};
 pub use generate::{for_draws, for_seeds};
 pub use laggard_testkit_core::{
-    TestRng, expect_at_least, lesson_names, missing, preset_names, preset_text, repository, runs,
-    sampled,
+    TestRng, expect_at_least, is_quick_run, lesson_names, missing, preset_names, preset_text,
+    repository, runs, sampled,
 };
 pub use limits::{
     UnlessHalted, WORK_OF_CASE, give_up, limit_work_of_case, proptest_config, rng, sample, seeds,

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, fs};
 use clap::error::ErrorKind;
 use laggard::cli::{all_commands, parser};
 use laggard_preset::similar_path;
-use laggard_testkit::built_in;
+use laggard_testkit::{built_in, sample};
 use regex_lite::Regex;
 
 #[test]
@@ -63,19 +63,22 @@ fn all_help_fits_80_columns() {
 
 #[test]
 fn a_wrong_path_leads_to_a_setting_that_suits_the_preset() {
-    for (preset, change, path) in [
-        ("quorum", "latency=1s", Some("network.latency")),
-        ("quorum", "netwrk.los=1%", Some("network.loss")),
-        ("quorum", "nodes=5", Some("cluster.replicas")),
-        ("quorum", "retry=with_key", Some("retries")),
-        ("quorum", "route=sticky", Some("every_client.route")),
-        ("quorum", "read=one", Some("leaderless.read")),
-        ("redis-wait", "acks=1", Some("primary.acks")),
-        ("quorum", "quorums=sloppy", Some("leaderless.sloppy")),
-        ("quorum", "network.loss=x", None),
-        ("quorum", "script.0.sya=Hi", None),
-        ("postgres-saved-profile", "quorums=sloppy", None),
-    ] {
+    for (preset, change, path) in sample(
+        [
+            ("quorum", "latency=1s", Some("network.latency")),
+            ("quorum", "netwrk.los=1%", Some("network.loss")),
+            ("quorum", "nodes=5", Some("cluster.replicas")),
+            ("quorum", "retry=with_key", Some("retries")),
+            ("quorum", "route=sticky", Some("every_client.route")),
+            ("quorum", "read=one", Some("leaderless.read")),
+            ("redis-wait", "acks=1", Some("primary.acks")),
+            ("quorum", "quorums=sloppy", Some("leaderless.sloppy")),
+            ("quorum", "network.loss=x", None),
+            ("quorum", "script.0.sya=Hi", None),
+            ("postgres-saved-profile", "quorums=sloppy", None),
+        ],
+        1,
+    ) {
         assert_eq!(
             similar_path(&built_in(preset), change).as_deref(),
             path,

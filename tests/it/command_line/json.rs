@@ -1,5 +1,6 @@
 //! JSON holds data, and no text that is laid out for a terminal.
 
+use laggard_testkit::sample;
 use serde_json::Value;
 
 use crate::binary::{RunToEnd as _, laggard};
@@ -30,13 +31,16 @@ fn strings(value: &Value) -> Vec<&str> {
 
 #[test]
 fn no_text_is_padded_or_wrapped() {
-    for (line, input) in [
-        ("check -", FAILING),
-        ("check -", INVALID),
-        ("run -", FAILING),
-        ("why favorite-color v2", ""),
-        ("why siblings", ""),
-    ] {
+    for (line, input) in sample(
+        [
+            ("check -", FAILING),
+            ("check -", INVALID),
+            ("run -", FAILING),
+            ("why favorite-color v2", ""),
+            ("why siblings", ""),
+        ],
+        1,
+    ) {
         for text in printed_values(line, input).iter().flat_map(strings) {
             let words: Vec<&str> = text.split_whitespace().collect();
             assert_eq!(text, words.join(" "), "{line}");

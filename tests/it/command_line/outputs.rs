@@ -7,6 +7,7 @@ use std::{
 };
 
 use laggard::cli::{all_commands, parser};
+use laggard_testkit::sample;
 use serde_json::Value;
 
 use super::{errors, file, folder};
@@ -150,15 +151,18 @@ fn no_output_of_any_command_replaces_an_input() {
 #[test]
 fn the_extension_implies_the_format_and_a_refused_command_keeps_the_file() {
     let folder = folder_with_inputs("formats");
-    for line in [
-        "run my.yaml",
-        "why my.yaml",
-        "check my.yaml missing",
-        "list",
-        "grade lag answers",
-        "export my.yaml",
-        "sweep my.yaml --seeds 1",
-    ] {
+    for line in sample(
+        [
+            "run my.yaml",
+            "why my.yaml",
+            "check my.yaml missing",
+            "list",
+            "grade lag answers",
+            "export my.yaml",
+            "sweep my.yaml --seeds 1",
+        ],
+        1,
+    ) {
         let printed = command(&folder, line)
             .args(["--format", "json", "-o", "-"])
             .finish()

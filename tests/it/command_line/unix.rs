@@ -2,7 +2,7 @@
 
 use std::{ffi::OsStr, fs, io, os::unix::ffi::OsStrExt as _, process::Stdio};
 
-use laggard_testkit::repository;
+use laggard_testkit::{repository, sample};
 
 use super::{errors, refused};
 use crate::binary::raw_command;
@@ -53,19 +53,22 @@ fn a_reader_that_has_gone_turns_no_failure_into_a_success() {
     fs::write(folder.path().join("stale.yaml"), stale).expect("a file");
     fs::write(folder.path().join("stale.json"), history).expect("a file");
     fs::copy(homework, folder.path().join("ben.yaml")).expect("a file");
-    for (line, status) in [
-        ("run stale.yaml", 1),
-        ("run stale.yaml --format json", 1),
-        ("check stale.yaml", 1),
-        ("judge stale.json --model register", 1),
-        ("grade part1 ben.yaml --seed 1", 1),
-        ("find unavailable stale.yaml --faults none --runs 2", 1),
-        ("sweep stale.yaml --seeds 1..2", 141),
-        ("--linear stale.yaml", 141),
-        ("why stale.yaml", 0),
-        ("export stale.yaml --format csv", 0),
-        ("list", 0),
-    ] {
+    for (line, status) in sample(
+        [
+            ("run stale.yaml", 1),
+            ("run stale.yaml --format json", 1),
+            ("check stale.yaml", 1),
+            ("judge stale.json --model register", 1),
+            ("grade part1 ben.yaml --seed 1", 1),
+            ("find unavailable stale.yaml --faults none --runs 2", 1),
+            ("sweep stale.yaml --seeds 1..2", 141),
+            ("--linear stale.yaml", 141),
+            ("why stale.yaml", 0),
+            ("export stale.yaml --format csv", 0),
+            ("list", 0),
+        ],
+        1,
+    ) {
         let (reader, writer) = io::pipe().expect("a pipe");
         drop(reader);
         let mut command = raw_command();

@@ -7,7 +7,7 @@ use laggard_run::Timeline;
 use laggard_screen::presets::builtin_text;
 use laggard_session::encode_journal;
 use laggard_sim::Seed;
-use laggard_testkit::scenario;
+use laggard_testkit::{sample, scenario};
 
 use super::{errors, file, out};
 use crate::binary::raw_command;
@@ -74,23 +74,26 @@ fn every_kind_of_input_may_be_saved_as_windows_saves_it() {
     let scenario = scenario(story);
     let journal = encode_journal(&Timeline::new(scenario.into(), Seed(1))).expect("a journal");
     let history = include_str!("../../../assets/histories/set.edn");
-    for (arguments, name, text) in [
-        ("run A.YAML --format json", "A.YAML", story),
-        ("run -", "input", story),
-        ("export a.yaml --format link", "a.yaml", story),
-        ("run A.JOURNAL", "A.JOURNAL", &journal),
-        ("lesson LIST.TXT --linear", "LIST.TXT", "quorum\ncap\n"),
-        ("handout list.txt", "list.txt", "lag\n"),
-        ("judge a.edn --model set", "a.edn", history),
-        ("judge - --model set", "input", history),
-        ("judge a.txt", "a.txt", "P1: W(x)é\nP2: R(x)é\n"),
-        ("judge a.txt", "a.txt", "P: a b\nQ: c\na → c\n"),
-        (
-            "staleness --file a.csv --unit ms --trials 1000",
-            "a.csv",
-            "latency (ms)\n3\n7\n5\n",
-        ),
-    ] {
+    for (arguments, name, text) in sample(
+        [
+            ("run A.YAML --format json", "A.YAML", story),
+            ("run -", "input", story),
+            ("export a.yaml --format link", "a.yaml", story),
+            ("run A.JOURNAL", "A.JOURNAL", &journal),
+            ("lesson LIST.TXT --linear", "LIST.TXT", "quorum\ncap\n"),
+            ("handout list.txt", "list.txt", "lag\n"),
+            ("judge a.edn --model set", "a.edn", history),
+            ("judge - --model set", "input", history),
+            ("judge a.txt", "a.txt", "P1: W(x)é\nP2: R(x)é\n"),
+            ("judge a.txt", "a.txt", "P: a b\nQ: c\na → c\n"),
+            (
+                "staleness --file a.csv --unit ms --trials 1000",
+                "a.csv",
+                "latency (ms)\n3\n7\n5\n",
+            ),
+        ],
+        1,
+    ) {
         let printed = assert_any_editor_will_do(arguments, name, text);
         assert!(!printed.contains("error: "), "{arguments}: {printed}");
     }
@@ -133,15 +136,18 @@ fn windows_1252_is_refused_as_such() {
 
 #[test]
 fn a_mistake_is_reported_in_the_same_way_however_its_file_is_saved() {
-    for (arguments, name, text) in [
-        ("check a.yaml", "a.yaml", "title: a\nclustre: {}\n"),
-        ("judge a.edn", "a.edn", "{:process 0}\n"),
-        ("quorum", "laggard/config.yaml", "# mine\ntheme: ligth\n"),
-        ("quorum", "laggard/config.yaml", "# nothing yet\n"),
-        ("grade lag a.yaml", "a.yaml", "student: ann\n"),
-        ("grade lag . --class-list a.csv", "a.csv", "Name,ID\n"),
-        ("grade stages.txt a.py", "stages.txt", "lab-1\n"),
-    ] {
+    for (arguments, name, text) in sample(
+        [
+            ("check a.yaml", "a.yaml", "title: a\nclustre: {}\n"),
+            ("judge a.edn", "a.edn", "{:process 0}\n"),
+            ("quorum", "laggard/config.yaml", "# mine\ntheme: ligth\n"),
+            ("quorum", "laggard/config.yaml", "# nothing yet\n"),
+            ("grade lag a.yaml", "a.yaml", "student: ann\n"),
+            ("grade lag . --class-list a.csv", "a.csv", "Name,ID\n"),
+            ("grade stages.txt a.py", "stages.txt", "lab-1\n"),
+        ],
+        1,
+    ) {
         assert_any_editor_will_do(arguments, name, text);
     }
 }
@@ -171,7 +177,7 @@ fn a_folder_or_a_pattern_stands_for_its_files() {
         file(&folder, stray, b"\0");
     }
 
-    for verb in ["check", "lesson --linear", "play --solve", "grade lag"] {
+    for verb in sample(["check", "lesson --linear", "play --solve", "grade lag"], 1) {
         let named = run(&format!("{verb} p[1]/a.yaml p[1]/b.YAML"));
         for files in ["p[1]", "p[1]/*.yaml", "p*/*", "p[1]/?.yaml p[1]/Thumbs.db"] {
             assert_eq!(run(&format!("{verb} {files}")), named, "{verb} {files}");

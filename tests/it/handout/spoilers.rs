@@ -39,6 +39,7 @@ fn questions_given_away(lesson: &Scenario, sheet: &str) -> Vec<usize> {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn no_picture_on_a_worksheet_shows_what_an_earlier_question_asks_for() {
     let only_on_slides = Regex::new("(?s)<aside.*?</aside>").expect("a pattern");
     let mut checked = 0;

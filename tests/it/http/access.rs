@@ -98,6 +98,7 @@ fn a_refusal_names_its_scheme_and_the_class_reads_the_interface() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn wrong_codes_from_its_address_lock_no_phone_out() {
     let server = Server::start_for_class();
     let opened = server.answer("GET /?code=GREEN7", "X: ", "");

@@ -89,6 +89,7 @@ fn a_class_of_sixty_gets_in_beside_a_flood_from_its_own_address() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn one_address_cannot_use_up_the_clients_or_the_keys_of_a_run() {
     let server = Server::start_for_class();
     let visit = |_: &usize| {

@@ -10,6 +10,7 @@ use crate::binary::{RunToEnd as _, laggard, raw_command};
 const PHONES: u32 = 60;
 
 #[test]
+#[ignore = "needs time"]
 fn a_long_class_is_resumed_and_replayed_byte_for_byte() {
     let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("long-class");
     let _ = fs::remove_dir_all(&state);

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
-use laggard_testkit::{rng, runs};
+use laggard_testkit::{rng, runs, sample};
 use rand::{Rng, RngExt as _};
 use regex_lite::Regex;
 use serde_json::Value;
@@ -171,7 +171,7 @@ impl Grid {
 #[test]
 fn a_diagram_names_its_events_and_draws_its_cut_with_the_messages_that_cross_it_backwards() {
     let mut rng = rng();
-    for _ in 0..runs(90, 400) {
+    for _ in 0..runs(48, 400) {
         let diagram = random_diagram(&mut rng);
         let facts = json(&diagram);
         let list = |value: &Value| value.as_array().expect("a list").clone();
@@ -209,7 +209,7 @@ fn a_diagram_names_its_events_and_draws_its_cut_with_the_messages_that_cross_it_
 #[test]
 fn a_picture_fits_the_size_that_was_asked_for_or_an_error_names_one_that_works() {
     let mut rng = rng();
-    for _ in 0..runs(60, 300) {
+    for _ in 0..runs(36, 300) {
         let exercise = match rng.random_range(0..6) {
             0 | 1 => random_diagram(&mut rng),
             2 | 3 => random_history(&mut rng),
@@ -250,7 +250,7 @@ fn a_picture_fits_the_size_that_was_asked_for_or_an_error_names_one_that_works()
 #[test]
 fn each_option_of_a_picture_changes_the_output_or_is_refused() {
     let options = ["--size=30x40", "--theme=light", "--bare", "--no-answers"];
-    for exercise in [DIAGRAM, HISTORY, TIMED, QUESTION, VECTORS] {
+    for exercise in sample([DIAGRAM, HISTORY, TIMED, QUESTION, VECTORS], 1) {
         for format in ["--format=text", "--format=json", "--format=svg"] {
             let plain = report(exercise, &[format]);
             for option in options.into_iter().chain(["--memory=5"]) {

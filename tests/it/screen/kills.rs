@@ -188,6 +188,7 @@ fn a_full_disk_confirms_only_the_votes_that_it_keeps_and_counts_the_others_too()
 }
 
 #[test]
+#[ignore = "needs time"]
 fn the_teacher_learns_where_the_phones_of_a_resumed_class_must_go() {
     let home = home_with_preset();
     let (pty, old) = open(home.command(&SERVE));
@@ -205,6 +206,7 @@ fn the_teacher_learns_where_the_phones_of_a_resumed_class_must_go() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn the_first_screen_offers_a_class_back_after_a_kill_but_not_after_a_quit() {
     const COURSE: [&str; 2] = ["lesson", "--serve=127.0.0.1:0"];
     const LESSON: [&str; 3] = ["lesson", "timeouts", "--serve=127.0.0.1:0"];
@@ -338,6 +340,7 @@ fn a_phone_stays_in_although_the_new_program_has_another_code() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn a_terminal_that_takes_no_output_stops_no_client() {
     let home = home_with_preset();
     let (pty, address) = open(home.command(&SERVE));

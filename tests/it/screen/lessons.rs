@@ -12,6 +12,7 @@ fn wait_text_without(pty: &Pty, text: &str, other: &str) {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn a_course_goes_on_next_week_at_the_same_question() {
     let home = Home::new();
     let mut pty = home.start(&["lesson", "timeouts", "7"]);

@@ -80,6 +80,7 @@ fn random_bytes_are_handled_to_the_last() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn random_keys_are_handled_to_the_last() {
     for session in seeds(1 + runs(1, 4)).skip(1) {
         check_noise(session, KEYS, runs(8, 10));

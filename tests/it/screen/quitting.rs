@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use laggard_testkit::sample;
 use rustix::process::Signal;
 
 use super::{Home, Pty, answered, quit, start};
@@ -52,14 +53,17 @@ fn wait_printed(pty: &Pty, text: &str) {
 
 #[test]
 fn quitting_saves_the_answers_or_prints_them() {
-    for (is_linear, exit) in [
-        (false, Exit::Keys("q")),
-        (false, Exit::Keys("\x03")),
-        (false, Exit::Signal(Signal::TERM)),
-        (true, Exit::Keys("quit\n")),
-        (true, Exit::Keys("\x04")),
-        (true, Exit::Signal(Signal::INT)),
-    ] {
+    for (is_linear, exit) in sample(
+        [
+            (false, Exit::Keys("q")),
+            (false, Exit::Keys("\x03")),
+            (false, Exit::Signal(Signal::TERM)),
+            (true, Exit::Keys("quit\n")),
+            (true, Exit::Keys("\x04")),
+            (true, Exit::Signal(Signal::INT)),
+        ],
+        1,
+    ) {
         let home = Home::new();
         let mut pty = answer_without_saving(&home, is_linear);
         assert_eq!(exit.take(&mut pty), 2, "{exit:?}");

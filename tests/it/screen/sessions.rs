@@ -90,7 +90,7 @@ fn without_a_place_for_state_nothing_is_lost_but_the_journal() {
 
 #[test]
 fn the_class_of_each_version_is_resumed_with_its_votes_and_its_bookmark() {
-    for folder in stored_folders() {
+    for folder in sample(stored_folders(), 1) {
         let read = |name: &str| fs::read_to_string(folder.join("class").join(name)).expect(name);
         let home = Home::new();
         for name in ["session-1.journal", "lesson.yaml"] {

@@ -72,6 +72,12 @@ impl Case {
         }
     }
 
+    /// Returns true for a built-in preset, which is long, and for a case that asks for many runs.
+    pub(crate) fn is_slow(&self) -> bool {
+        let has_note = |label| self.notes(label).next().is_some();
+        self.name.starts_with("presets/") || has_note("seeds") || has_note("all changes")
+    }
+
     /// Returns the text of each comment line of the form `# LABEL: TEXT`.
     pub(crate) fn notes(&self, label: &str) -> impl Iterator<Item = &str> {
         let prefix = format!("# {label}:");

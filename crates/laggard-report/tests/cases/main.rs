@@ -9,13 +9,14 @@ mod stand_ins;
 
 use std::{
     collections::BTreeSet,
-    fs,
+    env, fs,
     path::{Path, PathBuf},
     process::ExitCode,
 };
 
 use laggard_report::Verbosity;
 use laggard_testkit::{preset_names, preset_text, repository};
+use laggard_testkit_core::sample;
 use libtest_mimic::{Arguments, Failed, Trial};
 
 use case::Case;
@@ -41,11 +42,27 @@ fn main() -> ExitCode {
     trials.push(Trial::test("every_simplification_has_a_mark", move || {
         fail_if_any(&marks::problems(&nameable))
     }));
+    let arguments = Arguments::from_args();
+    let left_out = left_to_the_gate(&cases, &arguments);
     for case in cases {
-        trials.push(Trial::test(case.name.clone(), move || check(&case)));
+        let is_left_out = left_out.contains(&case.name);
+        trials.push(
+            Trial::test(case.name.clone(), move || check(&case)).with_ignored_flag(is_left_out),
+        );
     }
 
-    libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
+    libtest_mimic::run(&arguments, trials).exit_code()
+}
+
+/// Returns the slow cases that are outside the sample. A run that names cases, or stores their
+/// output, leaves out none.
+fn left_to_the_gate(cases: &[Case], arguments: &Arguments) -> BTreeSet<String> {
+    if arguments.filter.is_some() || env::var_os("INSTA_UPDATE").is_some() {
+        return BTreeSet::new();
+    }
+    let slow = cases.iter().filter(|case| case.is_slow());
+    let names: BTreeSet<String> = slow.map(|case| case.name.clone()).collect();
+    &names - &sample(names.clone(), 1).collect()
 }
 
 fn fail_if_any(problems: &[String]) -> Result<(), Failed> {

@@ -230,6 +230,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs time"]
     fn problems_use_only_the_terms_of_the_lessons_so_far() {
         let mut unknown: Vec<_> = TERMS.iter().collect();
         let mut faults = Vec::new();

@@ -158,16 +158,17 @@ fn nothing_that_is_typed_panics_hangs_or_answers_with_more_than_plain_lines() {
         "?",
         "\u{1b}",
     ];
-    for name in names.chain(own) {
-        for word in words {
-            let mut text = String::new();
-            assert_eq!(
-                execute(&mut linear, &format!("{name} {word}"), &mut text),
-                ControlFlow::Continue(())
-            );
-            let plain = |c: char| c == '\n' || !c.is_control();
-            assert!(text.chars().all(plain), "{name} {word:?}: {text:?}");
-        }
+    let lines = names
+        .chain(own)
+        .flat_map(|name| words.map(|word| (name, word)));
+    for (name, word) in sample(lines, 3) {
+        let mut text = String::new();
+        assert_eq!(
+            execute(&mut linear, &format!("{name} {word}"), &mut text),
+            ControlFlow::Continue(())
+        );
+        let plain = |c: char| c == '\n' || !c.is_control();
+        assert!(text.chars().all(plain), "{name} {word:?}: {text:?}");
     }
     let mut text = String::new();
     let _ = execute(&mut linear, &"w".repeat(5_000), &mut text);

@@ -6,7 +6,7 @@ use laggard_sim::{
     EventKind, NodeId, SimDuration,
     action::{AntiEntropySchedule, Command, KeyOperation},
 };
-use laggard_testkit::UnlessHalted as _;
+use laggard_testkit::{UnlessHalted as _, sample};
 use laggard_view::{RepairMechanism, Snapshot};
 
 use super::{
@@ -132,21 +132,24 @@ fn played(keys: &str) -> Driver {
 #[test]
 fn anti_entropy_is_off_while_another_repair_is_on_unless_the_user_has_chosen_it() {
     use AntiEntropySchedule::{AfterFault, Off};
-    for (keys, expected) in [
-        (":hints⏎", Off),
-        (":hints⏎:read repair⏎:hints off⏎", Off),
-        (
-            ":hints⏎:read repair⏎:hints off⏎:read repair off⏎",
-            AfterFault,
-        ),
-        (":read repair⏎R:read repair off⏎", AfterFault),
-        (":read repair⏎u", AfterFault),
-        (":anti-entropy off⏎:hints⏎:hints off⏎", Off),
-        (
-            ":hints⏎:anti-entropy after_fault⏎:hints off⏎:read repair⏎",
-            AfterFault,
-        ),
-    ] {
+    for (keys, expected) in sample(
+        [
+            (":hints⏎", Off),
+            (":hints⏎:read repair⏎:hints off⏎", Off),
+            (
+                ":hints⏎:read repair⏎:hints off⏎:read repair off⏎",
+                AfterFault,
+            ),
+            (":read repair⏎R:read repair off⏎", AfterFault),
+            (":read repair⏎u", AfterFault),
+            (":anti-entropy off⏎:hints⏎:hints off⏎", Off),
+            (
+                ":hints⏎:anti-entropy after_fault⏎:hints off⏎:read repair⏎",
+                AfterFault,
+            ),
+        ],
+        1,
+    ) {
         let schedule = played(keys).snapshot().view.settings.anti_entropy;
         assert_eq!(schedule, expected, "{keys}");
     }

@@ -89,7 +89,7 @@ fn a_frame_of_ordinary_motion_takes_at_most_600_bytes_on_average_in_every_view()
 
 #[test]
 fn a_frame_writes_nothing_in_any_view_while_the_clock_is_paused() {
-    for keys in [" ", "w| ", "2pw1w|||Pg||||||||||"] {
+    for keys in sample([" ", "w| ", "2pw1w|||Pg||||||||||"], 1) {
         for &view in View::VARIANTS {
             let mut driver = Driver::after(3, keys);
             driver.ui.view = view;

@@ -289,6 +289,7 @@ fn check(lesson: &str, moves: &[(Move, bool)]) -> usize {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn a_class_that_is_killed_and_resumed_has_the_counts_and_verdicts_of_the_unbroken_one() {
     let mut rng = rng();
     let lessons: Vec<String> = lesson_names().collect();
@@ -301,6 +302,7 @@ fn a_class_that_is_killed_and_resumed_has_the_counts_and_verdicts_of_the_unbroke
 }
 
 #[test]
+#[ignore = "needs time"]
 fn a_kill_after_every_move_changes_nothing_in_a_lesson_and_its_practice() {
     use Move::{Back, Detour, Forward, Hurry, Join, Practise, RaiseHand, SecondVote, Visit, Vote};
     let to_question = [Join("ben"), Forward, Forward, Forward, Forward];

@@ -3,7 +3,7 @@
 use laggard_explain::sentences::short_duration;
 use laggard_session::SessionRequest;
 use laggard_sim::{SimDuration, SimTime, action::OperationKind, scenario::PresetChange};
-use laggard_testkit::{expect_at_least, for_draws, runs, scenario};
+use laggard_testkit::{expect_at_least, for_draws, runs, sample, scenario};
 use laggard_view::{CompareWith, ComparisonKind, Snapshot};
 use proptest::{collection::vec, sample::select};
 
@@ -224,7 +224,10 @@ fn check_durations(snapshot: &Snapshot) -> bool {
 fn the_result_compares_durations_only_where_every_such_operation_was_served() {
     let gestures = select(&["1w", "3w", "1r", "3r", "3p", "P", "2c", "2C"][..]);
     let mut results = 0;
-    for change in ["read level all", "write level all", "write level quorum"] {
+    for change in sample(
+        ["read level all", "write level all", "write level quorum"],
+        1,
+    ) {
         for_draws(runs(2, 20), &vec(gestures.clone(), 0..5), |gestures| {
             let mut driver = Driver::comparable(3, &format!("V{change}⏎"));
             // At ALL, the first two operations are served, and the next two fail.

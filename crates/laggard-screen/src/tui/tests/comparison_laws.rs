@@ -60,6 +60,7 @@ fn changed_by(entry: &ListEntry, preset: &Scenario) -> Option<Scenario> {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn every_value_that_a_compare_step_accepts_is_found_by_each_of_its_names() {
     let mut values = 0;
     for name in sample(preset_names(), 20).chain(["favorite-color"]) {
@@ -157,6 +158,7 @@ fn play_beyond(step: u64, driver: &mut Driver) {
 /// Of several anomalies, as under traffic, the screen explains the latest, and
 /// `laggard why` the worst.
 #[test]
+#[ignore = "needs time"]
 fn e_and_v_begin_with_the_fixes_of_why_at_the_sentence_after_the_anomaly() {
     let mut compared = 0;
     for name in sample(preset_names(), 8).chain(["comments"]) {

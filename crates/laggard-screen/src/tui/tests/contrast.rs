@@ -180,6 +180,7 @@ fn the_check_refuses_dark_red_text_but_not_a_dark_red_bar() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn all_text_can_be_read_in_the_steps_views_and_panels_of_the_presets() {
     for (name, _) in sample(builtin_presets(), 11) {
         let mut driver = Driver::built_in(name);

@@ -367,6 +367,7 @@ fn clocks_relate_every_event_to_the_chosen_one() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn a_long_story_forgets_its_beginning_and_says_so() {
     let mut driver = played("favorite-color", &[(":primary⏎w", 12)]);
     driver.keys("mm");

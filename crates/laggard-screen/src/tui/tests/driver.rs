@@ -25,7 +25,7 @@ use crate::tui::{
     driver::input::event_of,
     frame::draw::present,
     keys::{self, Action, KeymapLayer},
-    state::{SettingRow, StatusLine, Votes},
+    state::{Overlay, SettingRow, StatusLine, Votes},
 };
 
 /// Returns a leaderless cluster in which every replica holds blue. A message takes 2 s, and
@@ -149,8 +149,11 @@ data: {{user123: blue}}
 
     /// Presses one key for each character. `⏎` is Enter, `⎋` is Esc, `⇥` is Tab, and `◄►▲▼` are the
     /// arrow keys. A `|` lets one second pass, `·` calls [`Self::frame`], and `⏮` [`Self::rewind`].
+    ///
+    /// After the first letter of a search, its words are typed at once, because each key would search anew.
     pub(crate) fn keys(&mut self, keys: &str) {
-        for character in keys.chars() {
+        let mut characters = keys.chars();
+        while let Some(character) = characters.next() {
             match character {
                 '|' => self.wait(1_000),
                 '·' => self.frame(),
@@ -163,6 +166,15 @@ data: {{user123: blue}}
                 '▲' => self.code(KeyCode::Up),
                 '▼' => self.code(KeyCode::Down),
                 other => self.code(KeyCode::Char(other)),
+            }
+            let rest = characters.as_str();
+            let after_words = rest
+                .trim_start_matches(|it: char| it.is_ascii_alphanumeric() || " _-".contains(it));
+            if after_words != rest
+                && matches!(&self.ui.overlay, Overlay::Choice(_, list) if list.is_filtered())
+            {
+                self.paste(&rest[..rest.len() - after_words.len()]);
+                characters = after_words.chars();
             }
         }
     }

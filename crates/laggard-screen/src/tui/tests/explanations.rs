@@ -7,7 +7,7 @@ use laggard_sim::{
     action::{Command, KeyOperation},
     scenario::{Scenario, StepAction},
 };
-use laggard_testkit::scenario;
+use laggard_testkit::{sample, scenario};
 
 use super::{course::go_on, driver::Driver};
 use crate::{
@@ -30,7 +30,7 @@ fn after_the_stale_read(seed: u64) -> Driver {
 
 #[test]
 fn e_explains_the_stale_read_of_a_script_where_it_was() {
-    for seed in 1..=20 {
+    for seed in sample(1..=20, 1) {
         let mut driver = after_the_stale_read(seed);
         driver.keys("e");
         let snapshot = driver.snapshot();
@@ -61,7 +61,7 @@ fn a_replica_that_the_user_picks_while_the_panel_is_open_is_explained_instead() 
 #[test]
 fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
     let mut answers = 0;
-    for name in laggard_testkit::sample(lesson_names(), 4) {
+    for name in sample(lesson_names(), 4) {
         let mut driver = Driver::built_in(&name);
         while driver.ui.summary_page == SummaryPage::Hidden {
             let was_asked = driver.ui.layer() == KeymapLayer::Question;
@@ -255,7 +255,7 @@ fn a_gap_divides_cause_and_fixes_and_the_caveats_follow_on_enter() {
 #[test]
 fn a_small_screen_has_room_for_the_whole_story_and_the_first_fix() {
     let mut cramped = Vec::new();
-    for name in laggard_testkit::sample(laggard_testkit::preset_names(), 16) {
+    for name in sample(laggard_testkit::preset_names(), 16) {
         let mut driver = Driver::built_in(name);
         let scenario = driver.snapshot().scenario.clone();
         if scenario.lesson.is_some() || scenario.settings.program().is_some() {

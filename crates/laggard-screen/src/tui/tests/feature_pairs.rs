@@ -121,6 +121,7 @@ fn play(user: &mut RandomUser<'_, '_>, aim: Pair) -> BTreeSet<Pair> {
     clippy::print_stderr,
     reason = "the counts show what a long run has covered"
 )]
+#[ignore = "needs time"]
 fn no_pair_of_features_panics() {
     let pairs = possible_pairs();
     let mut runs_by_pair: BTreeMap<Pair, u32> = pairs.iter().map(|pair| (*pair, 0)).collect();

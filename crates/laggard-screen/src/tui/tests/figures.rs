@@ -143,6 +143,7 @@ fn check_figure(snapshot: &Snapshot, from: RunPosition, width: u16, story: &str)
 }
 
 #[test]
+#[ignore = "needs time"]
 fn a_figure_has_every_request_and_fault_of_its_act() {
     for seed in seeds(runs(24, 300)) {
         let story = random_preset(seed);

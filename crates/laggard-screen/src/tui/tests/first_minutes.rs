@@ -7,7 +7,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::Scenario,
 };
-use laggard_testkit::{built_in, scenario};
+use laggard_testkit::{built_in, sample, scenario};
 use laggard_view::{PauseKind, StatusMessage};
 
 use super::driver::Driver;
@@ -25,10 +25,12 @@ fn preset(name: &str, seed: u64) -> Scenario {
 #[test]
 fn a_script_begins_the_same_whatever_the_user_did_before() {
     let lessons = lesson_names().map(|name| preset(&name, 1));
-    for scenario in SEEDS
-        .map(|seed| preset("favorite-color", seed))
-        .chain(lessons)
-    {
+    for scenario in sample(
+        SEEDS
+            .map(|seed| preset("favorite-color", seed))
+            .chain(lessons),
+        1,
+    ) {
         let begin = |keys: &str| {
             let mut driver = Driver::new(scenario.clone());
             driver.keys(keys);
@@ -151,7 +153,7 @@ fn the_clock_waits_at_the_key_that_was_written() {
 
 #[test]
 fn the_clock_waits_once_until_a_slow_user_has_read() {
-    for seed in SEEDS {
+    for seed in sample(SEEDS, 1) {
         let mut fast = preset("favorite-color", seed);
         fast.network = Scenario::with_replicas(3).network;
         for scenario in [preset("favorite-color", seed), fast] {

@@ -29,6 +29,7 @@ fn click(driver: &mut Driver, row: u16, text: &str) {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn no_preset_has_its_rules_cut_off_on_a_projector() {
     for (name, _) in builtin_presets() {
         let header = row(&mut Driver::built_in(name), 80, 24, 1);

@@ -9,7 +9,7 @@ use laggard_run::check::{
 };
 use laggard_sim::{NodeId, NodeStatus, net::PartitionShape};
 use laggard_support::text_layout::cells;
-use laggard_testkit::scenario;
+use laggard_testkit::{sample, scenario};
 use laggard_view::{Alarm, Highlight, Snapshot, VerdictKind};
 use laggard_widgets::drawn::{DrawnItem, WordKind};
 use ratatui::buffer::Buffer;
@@ -283,21 +283,24 @@ data: {x: 1, y: 2, z: 3}";
 fn crowded_screens_tell_their_lists_on_every_tab_and_at_the_smallest_sizes() {
     let sizes = ["80x24", "60x18", "40x28"];
     let tour = sizes.map(|size| format!("(resize {size}); Tab; Tab; Tab; Tab;"));
-    for (start, keys) in [
-        (Start::new(scenario(FOUR_CACHES)), "5 c i r;"),
-        (
-            Start::new(scenario(THREE_KEYS)),
-            "w (1 s) a w (1 s) a w (1 s) 2 c w (1 s);",
-        ),
-        (
-            Start::new(scenario("{cluster: {replicas: 25}, data: {x: 0}}")),
-            "1 l 2 x Esc 3 c 4 c 5 z 6 p 1 w 7 r;",
-        ),
-        (
-            Start::built_in("favorite-color"),
-            r#"w 2 r : "compare" Enter Enter; 3 c;"#,
-        ),
-    ] {
+    for (start, keys) in sample(
+        [
+            (Start::new(scenario(FOUR_CACHES)), "5 c i r;"),
+            (
+                Start::new(scenario(THREE_KEYS)),
+                "w (1 s) a w (1 s) a w (1 s) 2 c w (1 s);",
+            ),
+            (
+                Start::new(scenario("{cluster: {replicas: 25}, data: {x: 0}}")),
+                "1 l 2 x Esc 3 c 4 c 5 z 6 p 1 w 7 r;",
+            ),
+            (
+                Start::built_in("favorite-color"),
+                r#"w 2 r : "compare" Enter Enter; 3 c;"#,
+            ),
+        ],
+        1,
+    ) {
         assert_laws_hold(&start, &format!("{keys} {}", tour.join(" ")));
     }
 }

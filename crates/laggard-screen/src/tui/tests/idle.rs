@@ -72,6 +72,7 @@ fn the_details_of_a_crashed_replica_stand_still_while_the_screen_is_idle() {
 }
 
 #[test]
+#[ignore = "needs time"]
 fn the_rounds_of_a_write_that_no_replica_has_stand_still_while_the_screen_is_idle() {
     let keys = r#"Tab×4 n×2 : "add-empty-replica" Enter (1 s) (1 s) 7 p W "4 key=qc" Enter (12 s); (60 s);"#;
     assert_laws_hold(&Start::built_in("lesson-gossip"), keys);

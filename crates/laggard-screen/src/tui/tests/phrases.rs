@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, fs};
 
-use laggard_testkit::{built_in, repository};
+use laggard_testkit::{built_in, repository, sample};
 use serde::Deserialize;
 
 use super::driver::Driver;
@@ -21,10 +21,15 @@ struct Scene {
     selects: BTreeMap<String, String>,
 }
 
-/// Returns the label of the row that `phrase` selects in the open palette, with "!" before one that is refused.
+/// Types `phrase` into the open palette, and returns its [`selected_row`].
 fn selected_by(phrase: &str, driver: &mut Driver) -> String {
     driver.act(KeymapLayer::Choice, Action::EraseAll);
     driver.paste(phrase);
+    selected_row(phrase, driver)
+}
+
+/// Returns the label of the row that the typed `phrase` selects, with "!" before one that is refused.
+fn selected_row(phrase: &str, driver: &Driver) -> String {
     let Overlay::Choice(ListKind::Palette, list) = &driver.ui.overlay else {
         panic!("the palette is open");
     };
@@ -50,13 +55,26 @@ fn each_phrase_selects_its_row() {
     let mut wrong = Vec::new();
     for scene in scenes {
         let mut driver = Driver::played(built_in(&scene.preset), &(scene.keys + ":"));
-        for (row, phrases) in &scene.selects {
+        for (row, phrases) in sample(&scene.selects, 1) {
             for phrase in phrases.split(';').map(str::trim) {
                 let selected = selected_by(phrase, &mut driver);
                 if selected != *row {
                     wrong.push(format!("{phrase} => {selected}, and not {row}"));
                 }
             }
+        }
+        // Other tests type a search at once, so this one must see the beginnings of its words.
+        for phrase in sample(
+            scene
+                .selects
+                .values()
+                .filter_map(|all| all.split(';').next()),
+            20,
+        ) {
+            let at_once = selected_by(phrase, &mut driver);
+            driver.act(KeymapLayer::Choice, Action::EraseAll);
+            driver.keys_slowly(phrase, 0);
+            assert_eq!(selected_row(phrase, &driver), at_once, "{phrase}");
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

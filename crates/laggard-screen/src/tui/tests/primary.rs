@@ -1,7 +1,7 @@
 //! The settings of a primary: what a write waits for, and who replaces the primary.
 
 use laggard_sim::NodeId;
-use laggard_testkit::scenario;
+use laggard_testkit::{sample, scenario};
 use strum::VariantArray as _;
 
 use super::driver::Driver;
@@ -42,7 +42,7 @@ fn each_kind_of_primary_can_wait_for_a_follower() {
 
 #[test]
 fn only_automatic_failover_replaces_a_crashed_primary() {
-    for size in ["", "K►⎋", "K►►⎋", "K⏎9⏎⎋"] {
+    for size in sample(["", "K►⎋", "K►►⎋", "K⏎9⏎⎋"], 1) {
         for (turns, is_replaced) in [("►", true), ("►◄", false)] {
             let mut driver = Driver::built_in("favorite-color");
             driver.keys(&format!("{size}:primary⏎K▼▼▼{turns}"));

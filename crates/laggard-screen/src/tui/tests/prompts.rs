@@ -1,6 +1,7 @@
 //! Prompts, lists, the mouse and questions to the class.
 
 use laggard_term::platform::events::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use laggard_testkit::sample;
 use laggard_view::sentences::Refusal;
 use rand::{RngExt as _, seq::IndexedRandom as _};
 
@@ -108,10 +109,12 @@ fn help_is_searched_by_typing_and_runs_what_is_chosen() {
 
 #[test]
 fn the_palette_finds_every_action_by_its_exact_name() {
-    for entry in crate::tui::keys::TABLE
-        .iter()
-        .filter(|entry| entry.is_in_palette())
-    {
+    for entry in sample(
+        crate::tui::keys::TABLE
+            .iter()
+            .filter(|entry| entry.is_in_palette()),
+        1,
+    ) {
         let mut driver = Driver::after(3, ":");
         let snapshot = driver.snapshot();
         driver.ui.type_text(entry.name, &snapshot);
@@ -287,7 +290,7 @@ fn every_preset_is_listed_with_its_whole_title_and_description() {
     let list = driver.ui.overlay.list_of(ListKind::Preset).expect("open");
     let entries = list.entries.clone().into_iter().enumerate();
     let presets = entries.filter(|(_, entry)| !entry.is_heading());
-    for (index, entry) in laggard_testkit::sample(presets, 5) {
+    for (index, entry) in sample(presets, 5) {
         driver
             .ui
             .overlay

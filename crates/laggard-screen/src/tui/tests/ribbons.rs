@@ -9,7 +9,7 @@ use laggard_term::{
     platform::events::{KeyCode, MouseButton, MouseEventKind},
     theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
-use laggard_testkit::{UnlessHalted as _, built_in, scenario};
+use laggard_testkit::{UnlessHalted as _, built_in, sample, scenario};
 use laggard_view::{Snapshot, paused_snapshot};
 use laggard_widgets::ribbons::{Ribbons, RibbonsLayout};
 use ratatui::{buffer::Buffer, layout::Rect, style::Color, widgets::StatefulWidget};
@@ -170,7 +170,7 @@ fn the_ribbons_appear_with_the_first_operation_and_move_no_card() {
     let cached = |replicas| improvised(replicas, SYSTEMS[1], Extra::Cache("latency: 500ms"));
     let designs = ["", ":primary⏎", ":quorum⏎", "K►►⎋"].map(|keys| (opening.clone(), keys));
     let below_cache = [1, 2, 3].map(|replicas| (cached(replicas), ""));
-    for (preset, design) in designs.into_iter().chain(below_cache) {
+    for (preset, design) in sample(designs.into_iter().chain(below_cache), 1) {
         for (width, height) in [(120, 36), (150, 44), (200, 50)] {
             let mut driver = Driver::new(preset.clone());
             driver.keys(design);

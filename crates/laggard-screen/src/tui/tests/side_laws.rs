@@ -8,6 +8,7 @@ use laggard_run::{
 };
 use laggard_sim::NodeId;
 use laggard_term::theme::ColourRole;
+use laggard_testkit::sample;
 use laggard_view::{
     Snapshot,
     diagram::{Actor, Banner, Diagram, Selection, State},
@@ -276,7 +277,7 @@ fn count_losses(rows: impl Iterator<Item = String>) -> usize {
 
 #[test]
 fn each_way_to_cut_one_or_two_of_five_replicas_off_has_its_walls_and_its_losses() {
-    for one in 1..=5 {
+    for one in sample(1..=5, 1) {
         for other in (1..=5).filter(|other| *other != one && (one + other) % 2 == 1) {
             let third = (1..=5)
                 .find(|it| ![one, other].contains(it))

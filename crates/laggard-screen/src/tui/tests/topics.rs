@@ -102,12 +102,15 @@ fn assert_sets(driver: &mut Driver, words: &str, setting: &'static Setting, name
 
 #[test]
 fn a_switch_or_a_value_takes_effect_at_once_and_any_other_setting_opens_its_row() {
-    for (preset, keys) in [
-        ("favorite-color", ""),
-        ("favorite-color", ":primary⏎iK"),
-        ("redis-failover", ""),
-        ("postgres-price", ""),
-    ] {
+    for (preset, keys) in sample(
+        [
+            ("favorite-color", ""),
+            ("favorite-color", ":primary⏎iK"),
+            ("redis-failover", ""),
+            ("postgres-price", ""),
+        ],
+        1,
+    ) {
         let start = || Driver::played(built_in(preset), keys);
         let snapshot = start().snapshot();
         for row in sample(SettingRow::all(&snapshot), 1) {
@@ -168,7 +171,7 @@ fn a_switch_or_a_value_takes_effect_at_once_and_any_other_setting_opens_its_row(
 fn enter_never_changes_a_setting_and_each_row_can_be_changed() {
     for preset in ["favorite-color", "redis-failover", "cassandra-multi-dc"] {
         let mut driver = Driver::built_in(preset);
-        for row in SettingRow::all(&driver.snapshot()) {
+        for row in sample(SettingRow::all(&driver.snapshot()), 1) {
             let value = |driver: &Driver| super::setting_laws::shown_value(driver, row);
             let before = value(&driver);
             driver.keys("K");

@@ -7,6 +7,7 @@ use std::{fs, sync::Arc};
 
 use laggard_explain::stage::is_stage;
 use laggard_preset::file::Citation;
+use laggard_testkit::sample;
 use laggard_view::Snapshot;
 
 use super::driver::{Driver, values};
@@ -44,7 +45,7 @@ fn the_keys_of_every_tutorial_lead_to_what_it_quotes() {
             continue;
         }
         let has_keys = page.to_lowercase().contains("press `");
-        for pace in PACES {
+        for pace in sample(PACES, 1) {
             let quotes = reader::follow(&page, pace);
             assert_eq!(quotes > 0, has_keys, "{}", path.display());
         }
@@ -88,7 +89,7 @@ fn the_keys_of_the_readme_give_what_it_promises_at_any_pace() {
 #[test]
 fn the_keys_of_the_tutorial_change_the_cluster_at_any_pace() {
     let section = part_of(CLUSTER_TUTORIAL, "## 1. Add replicas", "\n## ");
-    for pace in PACES.into_iter().chain([30]) {
+    for pace in sample(PACES.into_iter().chain([30]), 1) {
         let driver = reader::follow_tables(section, "favorite-color", pace);
         assert_eq!(driver.values().len(), 5, "{pace} s");
     }
@@ -97,7 +98,7 @@ fn the_keys_of_the_tutorial_change_the_cluster_at_any_pace() {
 #[test]
 fn the_keys_of_the_tutorial_show_both_prices_of_a_partition_at_any_pace() {
     let section = part_of(CLUSTER_TUTORIAL, "## 2. See the CAP", "\n## ");
-    for pace in PACES {
+    for pace in sample(PACES, 1) {
         reader::follow_tables(section, "cap", pace);
     }
 }
@@ -112,7 +113,7 @@ fn starting_over_keeps_a_slow_link() {
 
 #[test]
 fn a_preset_with_a_story_opens_with_its_subject_its_source_and_the_next_key() {
-    for (name, _) in laggard_testkit::sample(builtin_presets(), 6) {
+    for (name, _) in sample(builtin_presets(), 6) {
         let mut driver = Driver::launched(name);
         let scenario = Arc::clone(&driver.snapshot().scenario);
         if scenario.lesson.is_some() || is_stage(&scenario) || scenario.level.is_some() {

@@ -150,6 +150,7 @@ fn at_a_healthy_replica_of_a_run_with_an_anomaly_e_shows_the_same_panel_as_enter
 }
 
 #[test]
+#[ignore = "needs time"]
 fn the_last_entry_of_an_explanation_opens_the_same_list_as_v() {
     let [from_entry, from_key] = ["▼▼▼⏎", "V"].map(|keys| {
         let mut driver = Driver::built_in("favorite-color");

@@ -336,6 +336,7 @@ fn from_built_in_presets() {
 
 /// The other laws read signs and block letters, which ASCII lacks.
 #[test]
+#[ignore = "needs time"]
 fn from_built_in_presets_in_ascii() {
     let walked = Kind::BuiltInPresets.walk_from_each_start(&ASCII, highlight_laws::LAWS);
     walked.unwrap_or_else(|report| panic!("{report}"));
@@ -379,6 +380,7 @@ fn from_traffic() {
 /// A law that never applies checks nothing. Only the fixed stories count towards a minimum, so that
 /// no seed misses it by chance.
 #[test]
+#[ignore = "needs time"]
 fn reaches_the_situation_of_every_law() {
     let mut fixed = Counts::new();
     for (start, keys) in stories::all() {

@@ -285,7 +285,7 @@ fn set_with_a_label_and_a_value_gives_the_run_that_value() {
         ("lesson-ring", ""),
     ];
     let mut wrong = Vec::new();
-    for (preset, start) in starts {
+    for (preset, start) in sample(starts, 1) {
         let open = || {
             let mut repl = Repl::new(Arc::new(built_in(preset)), Seed(1));
             let _ = repl.execute(start, &mut |_| {});
