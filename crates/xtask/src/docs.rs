@@ -7,6 +7,7 @@
 //! - `<!-- file: NAME -->` precedes a code block that those commands can read as a file.
 
 mod fixes;
+mod glossary;
 mod http;
 mod limits;
 mod markdown;
@@ -91,6 +92,7 @@ fn parts() -> Result<Vec<Part>> {
     parts.extend(systems::parts());
     parts.extend(fixes::parts());
     parts.extend(http::parts()?);
+    parts.push(glossary::part());
     parts.push(staleness::part());
     Ok(parts)
 }
