@@ -90,10 +90,10 @@ impl FactWords<'_> {
     }
 
     pub(super) fn partition_start(&self, id: PartitionId) -> String {
-        let Some(shape) = self.partition_shape(id) else {
+        let Some((shape, has_unnamed_side)) = self.partition_shape(id) else {
             return "A partition began".to_owned();
         };
-        match (shape, &self.sides(shape)[..]) {
+        match (shape, &self.sides(shape, has_unnamed_side)[..]) {
             (PartitionShape::Clients(cut), _) => capitalize(&client_cut_clause(&self.names, cut)),
             (PartitionShape::Link(one, other), _) => format!(
                 "The link between {} was cut",
@@ -117,7 +117,7 @@ impl FactWords<'_> {
     pub(super) fn partition_end(&self, id: PartitionId) -> String {
         let which = match self.partition_shape(id) {
             None => return "A partition was healed".to_owned(),
-            Some(shape) => match &self.sides(shape)[..] {
+            Some((shape, has_unnamed_side)) => match &self.sides(shape, has_unnamed_side)[..] {
                 [only] => format!("that isolated {only}"),
                 [one, other] => format!("that separated {one} from {other}"),
                 sides => format!("into {} groups", count_word(sides.len())),
@@ -126,23 +126,31 @@ impl FactWords<'_> {
         format!("The partition {which} was healed")
     }
 
-    /// Returns the shape of a partition, even after it has been healed.
-    fn partition_shape(&self, wanted: PartitionId) -> Option<&PartitionShape> {
+    /// Returns the shape of a partition, even after it has been healed, and whether it left out a
+    /// replica when it began.
+    fn partition_shape(&self, wanted: PartitionId) -> Option<(&PartitionShape, bool)> {
         for fault in self.timeline.history().faults.iter().rev() {
-            if let FaultKind::Partition { id, shape, .. } = &fault.kind
+            if let FaultKind::Partition {
+                id,
+                shape,
+                has_unnamed_side,
+                ..
+            } = &fault.kind
                 && *id == wanted
             {
-                return Some(shape);
+                return Some((shape, *has_unnamed_side));
             }
         }
         match self.timeline.logged_partition(wanted)? {
-            Command::Partition { shape, .. } => Some(shape),
+            Command::Partition { shape, .. } => {
+                Some((shape, self.timeline.simulation().has_unnamed_side(shape)))
+            }
             _ => None,
         }
     }
 
     /// Names the sides of a partition. A single side is cut off from everything else.
-    fn sides(&self, shape: &PartitionShape) -> Vec<String> {
+    fn sides(&self, shape: &PartitionShape, has_unnamed_side: bool) -> Vec<String> {
         let mut sides = match shape {
             PartitionShape::Isolate(node) => vec![self.replica(*node)],
             PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
@@ -157,7 +165,7 @@ impl FactWords<'_> {
             PartitionShape::Groups(groups) => self.groups(groups, &[]),
             PartitionShape::GroupsWithClients { groups, clients } => self.groups(groups, clients),
         };
-        if self.timeline.simulation().has_unnamed_side(shape) {
+        if has_unnamed_side {
             sides.push("the rest of the cluster".to_owned());
         }
         sides

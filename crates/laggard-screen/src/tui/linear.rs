@@ -288,10 +288,14 @@ impl Repl {
         }
 
         let key = self.ui.selection.key(snapshot);
-        if key != key_before && key != snapshot.focus.key {
-            say(&format!("the key is {}", snapshot.view.key_name(key)));
-        }
         self.run_effects(effects, say);
+        // A new key has its name only after the effects.
+        if key != key_before && key != snapshot.focus.key {
+            say(&format!(
+                "the key is {}",
+                self.snapshot().view.key_name(key)
+            ));
+        }
         self.print_panels(action, snapshot, say);
         self.print_selection(action, replica_before, say);
         if let Some(status) = self.ui.status.line.take() {

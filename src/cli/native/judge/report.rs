@@ -11,6 +11,7 @@ use laggard_history::{
     shortened_to,
 };
 use laggard_run::Outcome;
+use laggard_support::text::pluralize;
 
 use crate::cli::error::exit_code;
 
@@ -99,7 +100,8 @@ impl JudgeReport<'_> {
         let name = self.name;
         let model = self.history.model.name();
         let format = self.format.name();
-        let counts = format!("{ok} operations ok, {failed} failed, {unknown} of unknown outcome");
+        let ok = pluralize(ok as u64, "operation");
+        let counts = format!("{ok} ok, {failed} failed, {unknown} of unknown outcome");
         let mut text = format!("{name}: {model}, read as {format}; {counts}");
 
         if self.skipped > 0 {

@@ -389,7 +389,9 @@ impl Recorder {
         let reads = first && operation.act.is_read();
         if reads && simulation.is_owner(from, operation.key) {
             operation.asked.note(from);
-            operation.answered.note(from);
+            if operation.returned.is_none() {
+                operation.answered.note(from);
+            }
         }
         operation.asked.note(to);
     }

@@ -27,7 +27,7 @@ const TERM: &str = "eventual consistency";
 pub(crate) const CLOCK_RULES: [&str; 3] = [
     "Space pauses or resumes the clock.",
     "It auto-pauses to show something, like a stale read, until a write or fault.",
-    "It waits 10 s just before your first write reaches a stale copy.",
+    "After your first write, it waits 10 s, so that you can read a stale copy.",
 ];
 /// The row below the keys. The full list has every gesture.
 const MOUSE: &str = "click a card, a gap, a link, a message or the header; drag a card";
