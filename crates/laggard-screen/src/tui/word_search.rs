@@ -52,6 +52,7 @@ impl MatchRank {
 #[derive(Debug, Clone)]
 struct Word {
     spelling: String,
+    first_byte: u8,
     stem: String,
     /// What follows each symbol within the word, such as `lon` in `ams→lon`.
     later_parts: Vec<String>,
@@ -68,6 +69,7 @@ impl Word {
         let chapter = spelling.split_once(NUMBER_JOINT);
         Self {
             chapter: chapter.map(|(chapter, _)| chapter.to_owned()),
+            first_byte: spelling.bytes().next().unwrap_or_default(),
             spelling,
             stem,
             later_parts,
@@ -81,7 +83,7 @@ impl Word {
             return self.spelling == other.spelling || self.spelling == *chapter;
         }
         // Most words differ in their first letter, which every stem keeps.
-        let is_near = self.spelling.as_bytes().first() == other.spelling.as_bytes().first();
+        let is_near = self.first_byte == other.first_byte;
         let begins = |text: &str| text.starts_with(&self.spelling);
         is_near && (self.stem == other.stem || begins(&other.spelling))
             || other.later_parts.iter().any(|part| begins(part))
@@ -108,7 +110,12 @@ fn is_typo(typed: &str, known: &str) -> bool {
         && osa_distance(typed, known) <= allowed
 }
 
-fn words(text: &str) -> impl Iterator<Item = Word> {
+fn words(text: &str) -> Vec<Word> {
+    spaced(text).split_whitespace().map(Word::new).collect()
+}
+
+/// Returns `text` with a space in place of each punctuation mark that separates words.
+fn spaced(text: &str) -> String {
     let is_digit = |index: Option<usize>| {
         index
             .and_then(|it| text.as_bytes().get(it))
@@ -119,9 +126,7 @@ fn words(text: &str) -> impl Iterator<Item = Word> {
         _ if c.is_ascii_punctuation() => ' ',
         _ => c,
     });
-    let spaced: String = letters.collect();
-    let words: Vec<Word> = spaced.split_whitespace().map(Word::new).collect();
-    words.into_iter()
+    letters.collect()
 }
 
 /// Returns the stems, with a space before and after each.
@@ -140,7 +145,7 @@ struct Phrase {
 
 impl Phrase {
     fn new(text: &str) -> Self {
-        Self::of_words(text, words(text).collect())
+        Self::of_words(text, words(text))
     }
 
     fn of_words(literal: &str, words: Vec<Word>) -> Self {
@@ -247,7 +252,11 @@ impl SearchWords {
 
     pub(crate) fn with_details<'a>(mut self, lines: impl IntoIterator<Item = &'a str>) -> Self {
         for line in lines {
-            self.details += &spaced_stems(&words(line).collect::<Vec<_>>());
+            self.details.push(' ');
+            for word in spaced(line).to_lowercase().split_whitespace() {
+                self.details += &stem(word);
+                self.details.push(' ');
+            }
         }
         self
     }
