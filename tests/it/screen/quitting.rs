@@ -83,7 +83,8 @@ fn an_unsaved_answer_outlasts_the_opening_of_another_preset() {
     let mut pty = answer_without_saving(&home, false);
     pty.send(":open-preset\rsplit-brain\r");
     pty.wait("another preset", |terminal| {
-        !terminal.text().contains("question 2 of 4") && terminal.text().contains("version 1")
+        !terminal.text().contains("question 2 of 4")
+            && terminal.text().contains("seat12a, key 1 of 2")
     });
     fs::remove_dir(home.path(FILE)).expect("a folder");
     quit(&mut pty);

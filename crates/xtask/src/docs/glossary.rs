@@ -12,7 +12,7 @@ pub(super) fn part() -> Part {
     for term in terms {
         let preset = term.preset.map(|name| format!("laggard {name}"));
         let action = term.action.map(|name| format!(":{name}"));
-        let place = preset.or(action).map(|it| code(&it)).unwrap_or_default();
+        let place = preset.or(action).map_or_default(|it| code(&it));
         table.add_row(&[&format!("**{}**", term.name), term.meaning, &place]);
     }
     Part::new("docs/glossary.md", "terms", table.finish())
