@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, fs};
 
+use laggard_term::platform::events::KeyCode;
 use laggard_testkit::{built_in, repository, sample};
 use serde::Deserialize;
 
@@ -73,7 +74,9 @@ fn each_phrase_selects_its_row() {
         ) {
             let at_once = selected_by(phrase, &mut driver);
             driver.act(KeymapLayer::Choice, Action::EraseAll);
-            driver.keys_slowly(phrase, 0);
+            for letter in phrase.chars() {
+                driver.code(KeyCode::Char(letter));
+            }
             assert_eq!(selected_row(phrase, &driver), at_once, "{phrase}");
         }
     }

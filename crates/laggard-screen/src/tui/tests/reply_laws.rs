@@ -83,7 +83,12 @@ fn counts_agree(moment: &Moment) -> LawResult {
     ];
     // The cards may also have the banner of an earlier write.
     if moment.shows_cluster() && !operation.act.is_read() {
-        texts.extend(moment.body_rows().iter().cloned());
+        // A Timeline beside the cards has the notes of earlier operations. Its own is added below.
+        let rows = moment.body_rows();
+        texts.extend(
+            rows.iter()
+                .filter_map(|row| row.split("needed ").next().map(str::to_owned)),
+        );
     }
     let diagram = snapshot.diagram(Selection::Relevant).diagram;
     let mut rows = diagram.rows.iter();

@@ -5,14 +5,18 @@ use laggard_testkit::built_in;
 use super::driver::Driver;
 use crate::{
     presets::builtin_presets,
-    tui::{frame::caption::Caption, keys::KeymapLayer},
+    tui::{
+        frame::{caption::Caption, question::QuestionWidget},
+        keys::KeymapLayer,
+    },
 };
 
 const SIZES: [(u16, u16); 5] = [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)];
 /// After this many key presses without progress, the script counts as stuck.
 const PATIENCE: usize = 60;
 
-/// Checks what every frame has: the clock, the key for help, and the whole caption unless a panel hides it.
+/// Checks what every frame has: the clock, the key for help, and the whole caption unless a panel or a
+/// question takes its place.
 fn check_frames(name: &str, driver: &mut Driver) {
     for (width, height) in SIZES {
         let text = driver.text(width, height);
@@ -25,7 +29,8 @@ fn check_frames(name: &str, driver: &mut Driver) {
         };
         assert!(endings.iter().any(|end| header.ends_with(end)), "{place}");
         assert!(text.ends_with("? help"), "{place}");
-        if text.contains("Replicas") {
+        let has_question = QuestionWidget::of(&driver.ui, &driver.snapshot()).is_some();
+        if text.contains("Replicas") && !has_question {
             let headline = Caption::new(&driver.ui, &driver.snapshot()).headline;
             let mut words = headline
                 .lead

@@ -118,7 +118,7 @@ fn begin_alike(one: &Scenario, other: &Scenario) -> bool {
     one.settings == other.settings
         && one.replicas == other.replicas
         && one.clients == other.clients
-        && one.network.latency_percent == other.network.latency_percent
+        && one.network == other.network
 }
 
 /// Returns the changes of both consistency levels, and those of the usual fixes.
