@@ -3,7 +3,6 @@
 use std::fs;
 
 use assert_cmd::Command;
-use laggard_testkit::sample;
 use regex_lite::Regex;
 use tempfile::TempDir;
 
@@ -42,7 +41,7 @@ fn captured(pattern: &str, text: &str) -> Vec<String> {
 #[cfg(unix)]
 fn each_command_of_a_key_plays_its_answer_when_it_is_pasted_into_a_shell() {
     let folder = Folder::new();
-    for (lesson, problems) in sample([("sessions", 2), ("OWN", 3), ("-", 3)], 1) {
+    for (lesson, problems) in laggard_testkit::sample([("sessions", 2), ("OWN", 3), ("-", 3)], 1) {
         let [sheet, key] = ["", " --answers"].map(|option| {
             let mut command = folder.handout(&format!("{lesson} --versions 2 --seed 5{option}"));
             command.write_stdin(LESSON).printed().replace("\\<", "<")
